@@ -37,6 +37,12 @@
     </dependency>
     <dependency>
       <groupId>io.tidemark</groupId>
+      <artifactId>keys</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.tidemark</groupId>
       <artifactId>backup</artifactId>
       <type>test-jar</type>
       <scope>test</scope>

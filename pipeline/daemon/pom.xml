@@ -99,6 +99,11 @@
     </dependency>
     <dependency>
       <groupId>io.tidemark</groupId>
+      <artifactId>keys</artifactId>
+      <type>test-jar</type>
+    </dependency>
+    <dependency>
+      <groupId>io.tidemark</groupId>
       <artifactId>archive</artifactId>
       <type>test-jar</type>
     </dependency>

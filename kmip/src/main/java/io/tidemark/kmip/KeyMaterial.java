@@ -45,16 +45,6 @@ public final class KeyMaterial implements AutoCloseable {
         return open().clone();
     }
 
-    /** Appends the bytes to a buffer, which is lent and has to be overwritten after use. */
-    public void insecureWriteTo(ByteBuf out) {
-        out.writeBytes(open());
-    }
-
-    /** Returns a second object with the same bytes. Each is closed separately. */
-    public KeyMaterial duplicate() {
-        return copyOf(open());
-    }
-
     /** Returns whether both hold the same bytes, in constant time. */
     public boolean matches(KeyMaterial other) {
         return MessageDigest.isEqual(open(), other.open());

@@ -155,11 +155,6 @@ public abstract sealed class KmipException extends RuntimeException {
     public static final class KeyNotFound extends KmipException {
         private static final long serialVersionUID = 1L;
 
-        /** For a key that a search did not find. */
-        public KeyNotFound(Attempt attempt, String found, String hint) {
-            super(attempt, found, hint, NO_REASON, null);
-        }
-
         public KeyNotFound(Attempt attempt, String found, String hint, int resultReason) {
             super(attempt, found, hint, resultReason, null);
         }

@@ -22,13 +22,12 @@ final class KeyMaterialTest {
     @Test
     void close_ofOneHolder_wipesItsBytesAndNobodyElses() {
         KeyMaterial key = KeyMaterial.copyOf(KEY);
-        KeyMaterial other = key.duplicate();
+        KeyMaterial other = KeyMaterial.copyOf(KEY);
 
         key.close();
         key.close();
 
         assertThatThrownBy(key::insecureCopy).isInstanceOf(IllegalStateException.class);
-        assertThatThrownBy(key::duplicate).isInstanceOf(IllegalStateException.class);
         assertThat(other.insecureCopy()).isEqualTo(KEY);
         assertThat(key).isNotEqualTo(other).isEqualTo(key);
         other.close();
@@ -59,17 +58,5 @@ final class KeyMaterialTest {
         in.getBytes(1, left);
         assertThat(left).containsOnly(0);
         in.release();
-    }
-
-    @Test
-    void insecureWriteTo_aBuffer_appendsTheBytes() {
-        ByteBuf out = Unpooled.buffer();
-
-        KeyMaterial.copyOf(KEY).insecureWriteTo(out);
-
-        byte[] written = new byte[out.readableBytes()];
-        out.readBytes(written);
-        assertThat(written).isEqualTo(KEY);
-        out.release();
     }
 }

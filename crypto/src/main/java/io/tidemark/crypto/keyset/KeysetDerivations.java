@@ -31,11 +31,6 @@ public final class KeysetDerivations implements AutoCloseable {
         this.pagesGmac = Derivation.derive(rootKey, cluster, "pages-gmac", PageGmac.KEY_BYTES);
     }
 
-    /** Returns a copy of the root, 16 bytes. */
-    public byte[] root() {
-        return root.clone();
-    }
-
     /** Returns the root as it stands in the configuration and on the recovery sheet: 32 lower-case hex digits. */
     public String rootHex() {
         return HexFormat.of().formatHex(root);

@@ -80,11 +80,6 @@ public final class SealingKeyset implements AutoCloseable {
         return keys.get(primary);
     }
 
-    /** Returns the key that {@code init} has made. {@link #derive} uses it. */
-    public SealingKey root() {
-        return keys.get(0);
-    }
-
     /** Returns all keys, beginning with the one that was added last. Readers try them in this order. */
     public List<SealingKey> newestFirst() {
         List<SealingKey> reversed = new ArrayList<>(keys);

@@ -24,8 +24,7 @@ class KeysetVectorsTest {
     void keyset_ofPythonTink_hasItsCommitmentAndOneKey() {
         assertThat(keyset.commitment()).isEqualTo(Vectors.text("commitment"));
         assertThat(keyset.primary().id()).isEqualTo(1_000_001);
-        assertThat(keyset.root()).isSameAs(keyset.primary());
-        assertThat(keyset.newestFirst()).hasSize(1);
+        assertThat(keyset.newestFirst()).containsExactly(keyset.primary());
     }
 
     @Test

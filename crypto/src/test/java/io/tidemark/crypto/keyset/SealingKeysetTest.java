@@ -40,14 +40,14 @@ class SealingKeysetTest {
     @Test
     void withNewPrimary_keepsTheRootFirstAndTriesTheNewestFirst() {
         SealingKeyset keyset = SealingKeyset.create();
-        List<Long> ids = new ArrayList<>(List.of(keyset.root().id()));
+        List<Long> ids = new ArrayList<>(List.of(keyset.primary().id()));
         for (int i = 0; i < 3; i++) {
             SealingKeyset next = keyset.withNewPrimary();
             ids.add(0, next.primary().id());
 
             assertThat(next.derive("c").rootHex()).isEqualTo(keyset.derive("c").rootHex());
             assertThat(next.newestFirst()).extracting(SealingKey::id).containsExactlyElementsOf(ids);
-            assertThat(next.root().id()).isEqualTo(ids.get(ids.size() - 1));
+            assertThat(next.newestFirst().get(i + 1).id()).isEqualTo(ids.get(ids.size() - 1));
             assertThat(SealingKeyset.parse(next.json()).newestFirst())
                     .extracting(SealingKey::id)
                     .containsExactlyElementsOf(ids);
@@ -64,7 +64,8 @@ class SealingKeysetTest {
 
         SealingKeyset keyset = SealingKeyset.parse(json.toString().getBytes(UTF_8));
 
-        assertThat(keyset.primary()).isSameAs(keyset.root());
+        assertThat(keyset.primary())
+                .isSameAs(keyset.newestFirst().get(keyset.newestFirst().size() - 1));
     }
 
     @Test

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import io.tidemark.pipeline.keys.FileIdentity;
-import io.tidemark.pipeline.keys.GenerationMemory;
 import io.tidemark.pipeline.keys.KeysetAccess;
+import io.tidemark.pipeline.keys.NoMemory;
 import io.tidemark.pipeline.keys.RepositoryKeyring;
 import io.tidemark.pipeline.keys.RootExpectation;
 import io.tidemark.pipeline.keys.provider.FileKeyProvider;
@@ -163,7 +163,7 @@ public final class Repositories {
                         Schedulers.boundedElastic(),
                         cluster.directory().resolve("log")))),
                 RootExpectation.notConfigured(),
-                GenerationMemory.none(),
+                NoMemory.ofGenerations(),
                 warning -> {});
         try (RepositoryKeyring keys = known(RepositoryKeyring.open(access, store, marker))) {
             work.on(store, new SealedObjects(store, marker.cluster(), keys, Schedulers.parallel()));

@@ -89,7 +89,7 @@ abstract class KmsFixture {
     }
 
     final UniqueIdentifier revoked(UniqueIdentifier id, Revoke.Reason reason) {
-        return now(alice.ask(Revoke.because(id, reason)));
+        return now(alice.ask(new Revoke(id, reason, "", null)));
     }
 
     final State state(UniqueIdentifier id) {
@@ -99,7 +99,7 @@ abstract class KmsFixture {
     /** Returns the unwrapped key. */
     final KeyMaterial key(UniqueIdentifier id) {
         try (ManagedObject object = now(alice.ask(Get.of(id)))) {
-            return object.key().material().duplicate();
+            return KeyMaterial.copyOf(object.key().material().insecureCopy());
         }
     }
 

@@ -136,13 +136,13 @@ final class PyKmipQuirksTest extends KmsFixture {
     @Test
     void repeatedRevokeOrDestroy_isRefused() {
         UniqueIdentifier preActive = created(SEALING);
-        assertThat(refusal(alice.ask(Revoke.because(preActive, Revoke.Reason.CESSATION_OF_OPERATION)))
+        assertThat(refusal(alice.ask(new Revoke(preActive, Revoke.Reason.CESSATION_OF_OPERATION, "", null)))
                         .resultReason())
                 .hasValue(0x0B);
         UniqueIdentifier id = activated(SEALING);
         revoked(id, Revoke.Reason.CESSATION_OF_OPERATION);
 
-        assertThat(refusal(alice.ask(Revoke.because(id, Revoke.Reason.CESSATION_OF_OPERATION)))
+        assertThat(refusal(alice.ask(new Revoke(id, Revoke.Reason.CESSATION_OF_OPERATION, "", null)))
                         .resultReason())
                 .hasValue(0x0B);
         now(alice.ask(new Destroy(id)));

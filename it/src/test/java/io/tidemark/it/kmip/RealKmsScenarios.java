@@ -39,7 +39,7 @@ abstract class RealKmsScenarios extends KmsScenarios {
         UniqueIdentifier id = created(SEALING);
         KeyWrapping how = new KeyWrapping(wrapping, WrapMode.NIST_KEY_WRAP);
 
-        try (ManagedObject wrapped = now(alice.ask(Get.wrapped(id, how)));
+        try (ManagedObject wrapped = now(alice.ask(new Get(id, null, how)));
                 KeyMaterial kek = key(wrapping);
                 KeyMaterial plain = key(id)) {
             assertThat(wrapped.key().wrapping()).isEqualTo(how);
@@ -53,7 +53,8 @@ abstract class RealKmsScenarios extends KmsScenarios {
         UniqueIdentifier id = created(SEALING);
 
         for (UniqueIdentifier none : List.of(created(WRAPPING), new UniqueIdentifier("999999"))) {
-            KmipException refused = refusal(alice.ask(Get.wrapped(id, new KeyWrapping(none, WrapMode.NIST_KEY_WRAP))));
+            KmipException refused =
+                    refusal(alice.ask(new Get(id, null, new KeyWrapping(none, WrapMode.NIST_KEY_WRAP))));
             assertThat(refused).isNotInstanceOf(ProtocolViolation.class);
             assertThat(refused.resultReason()).isPresent();
         }

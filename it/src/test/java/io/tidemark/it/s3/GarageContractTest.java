@@ -49,7 +49,8 @@ final class GarageContractTest extends ServerContract {
     @Test
     void trial_refusesGarage_ifConditionalWritesAreRequired() {
         try (S3Connection connection = connected(server().newBucket(), WriteOptions.PLAIN)) {
-            assertThatThrownBy(() -> now(connection.store("root").tried(ObjectName.of("index/check/trial"))))
+            assertThatThrownBy(() -> now(
+                            connection.store("root").tried(ObjectName.of("index/check/trial"), "set s3.single-writer")))
                     .isInstanceOf(StoreUnsuitable.class)
                     .hasMessageContaining("overwrites");
         }

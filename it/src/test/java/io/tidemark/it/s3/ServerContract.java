@@ -144,8 +144,9 @@ abstract class ServerContract extends ObjectStoreContract {
     public final void conditionalWrites_areVerified() {
         AtomicInteger roots = new AtomicInteger();
 
-        ObjectStore tried = now(Mono.defer(() ->
-                        connection.store("tried-" + roots.incrementAndGet()).tried(ObjectName.of("index/check/trial")))
+        ObjectStore tried = now(Mono.defer(() -> connection
+                        .store("tried-" + roots.incrementAndGet())
+                        .tried(ObjectName.of("index/check/trial"), "set s3.single-writer"))
                 .retryWhen(closedConnections()));
 
         assertThat(now(tried.list("").collectList().retryWhen(closedConnections())))

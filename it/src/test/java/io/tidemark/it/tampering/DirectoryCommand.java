@@ -43,7 +43,10 @@ final class DirectoryCommand implements Stores {
     @Override
     public Mono<ObjectStore> newRoot(ClusterSettings cluster, RepositorySettings repository) {
         return LocalDirectoryStore.create(
-                        root(cluster, repository), InProcessCommand.ENGINE.files(), InProcessCommand.ENGINE.random())
+                        root(cluster, repository),
+                        null,
+                        InProcessCommand.ENGINE.files(),
+                        InProcessCommand.ENGINE.random())
                 .cast(ObjectStore.class);
     }
 

@@ -70,10 +70,6 @@ public record KmipSettings(
         return new KmipSettings(hosts, connectTimeout, requestTimeout, deadline, other, limits);
     }
 
-    public KmipSettings withLimits(TtlvLimits other) {
-        return new KmipSettings(hosts, connectTimeout, requestTimeout, deadline, pool, other);
-    }
-
     static void requirePositive(String what, Duration time) {
         if (time.isNegative() || time.isZero() || time.compareTo(LONGEST) > 0) {
             throw new IllegalArgumentException("a " + what + " of " + time);

@@ -5,7 +5,7 @@ import io.netty.buffer.Unpooled;
 
 /**
  * Bytes, which may be a key: they are never printed, and not copied when a message is read. An item from {@link TtlvReader}
- * shares the memory of the message and can be used as long as that. An item from {@link #copyOf} has its own memory. Two items
+ * shares the memory of the message and can be used as long as that. Two items
  * are equal if tag and bytes are equal.
  */
 public final class ByteString implements TtlvItem {
@@ -16,11 +16,6 @@ public final class ByteString implements TtlvItem {
     public ByteString(Tag tag, ByteBuf lent) {
         this.tag = tag;
         this.bytes = lent.slice();
-    }
-
-    /** Copies the bytes. Not for keys, because nobody overwrites the copy. */
-    public static ByteString copyOf(Tag tag, byte[] bytes) {
-        return new ByteString(tag, Unpooled.wrappedBuffer(bytes.clone()));
     }
 
     @Override

@@ -55,11 +55,6 @@ public final class TextString implements TtlvItem {
         return value;
     }
 
-    /** Returns whether {@link #value} has everything that the bytes have. */
-    public boolean isUtf8() {
-        return bytes == null || Arrays.equals(bytes, value.getBytes(StandardCharsets.UTF_8));
-    }
-
     int length() {
         return bytes == null ? ByteBufUtil.utf8Bytes(value) : bytes.length;
     }

@@ -28,8 +28,4 @@ public record TtlvLimits(int frameBytes, int depth, int items, int textBytes, in
                     + bigIntegerBytes + " bytes");
         }
     }
-
-    public TtlvLimits withFrameBytes(int bytes) {
-        return new TtlvLimits(bytes, depth, items, textBytes, bigIntegerBytes);
-    }
 }

@@ -14,9 +14,9 @@ import io.tidemark.kmip.message.ResponseItem;
 import io.tidemark.kmip.message.ResponseMessage;
 import io.tidemark.kmip.message.ResultStatus;
 import io.tidemark.kmip.message.operation.Encrypt;
+import io.tidemark.kmip.testing.ByteStrings;
 import io.tidemark.kmip.testing.Door;
 import io.tidemark.kmip.tls.KmipTls;
-import io.tidemark.kmip.ttlv.ByteString;
 import io.tidemark.kmip.ttlv.Structure;
 import io.tidemark.kmip.ttlv.Tag;
 import java.nio.ByteBuffer;
@@ -144,7 +144,7 @@ final class CancellationTest {
                 ProtocolVersion.V1_4,
                 List.of(new ResponseItem(
                         Operation.GET.code(),
-                        ByteString.copyOf(Tag.UNIQUE_BATCH_ITEM_ID, id),
+                        ByteStrings.copyOf(Tag.UNIQUE_BATCH_ITEM_ID, id),
                         ResultStatus.SUCCESS,
                         null,
                         "",

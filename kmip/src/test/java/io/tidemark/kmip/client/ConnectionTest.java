@@ -13,11 +13,11 @@ import io.tidemark.kmip.KmipException.Kind;
 import io.tidemark.kmip.message.Operation;
 import io.tidemark.kmip.message.ProtocolVersion;
 import io.tidemark.kmip.message.RequestPayload;
+import io.tidemark.kmip.testing.ByteStrings;
 import io.tidemark.kmip.testing.Pki;
 import io.tidemark.kmip.tls.KmipTls;
 import io.tidemark.kmip.tls.TlsFiles;
 import io.tidemark.kmip.tls.TlsOptions;
-import io.tidemark.kmip.ttlv.ByteString;
 import io.tidemark.kmip.ttlv.Structure;
 import io.tidemark.kmip.ttlv.Tag;
 import io.tidemark.kmip.ttlv.TtlvWriter;
@@ -112,7 +112,7 @@ final class ConnectionTest {
                         .build())
                 .add(Structure.of(Tag.BATCH_ITEM)
                         .enumeration(Tag.OPERATION, operation.code())
-                        .add(ByteString.copyOf(Tag.UNIQUE_BATCH_ITEM_ID, number))
+                        .add(ByteStrings.copyOf(Tag.UNIQUE_BATCH_ITEM_ID, number))
                         .enumeration(Tag.RESULT_STATUS, 0)
                         .add(Structure.of(Tag.RESPONSE_PAYLOAD).build())
                         .build())

@@ -15,6 +15,7 @@ import io.tidemark.kmip.message.operation.DiscoverVersions;
 import io.tidemark.kmip.message.operation.Export;
 import io.tidemark.kmip.message.operation.Get;
 import io.tidemark.kmip.message.operation.Register;
+import io.tidemark.kmip.testing.ByteStrings;
 import io.tidemark.kmip.ttlv.ByteString;
 import io.tidemark.kmip.ttlv.Frame;
 import io.tidemark.kmip.ttlv.MalformedMessage;
@@ -177,7 +178,7 @@ final class RequestMessageTest {
                 "belongs to no operation",
                 response(
                         ProtocolVersion.V1_4,
-                        item(ByteString.copyOf(Tag.UNIQUE_BATCH_ITEM_ID, new byte[] {7}), 0, null)));
+                        item(ByteStrings.copyOf(Tag.UNIQUE_BATCH_ITEM_ID, new byte[] {7}), 0, null)));
         refused(
                 "two results for operation 1",
                 response(ProtocolVersion.V1_4, success(7, "key-1"), success(7, "key-1")));

@@ -203,7 +203,7 @@ final class KmsOperations {
         List<TtlvItem> attributes = forms(key.attributes(), version);
         boolean within = dialect.sendsAttributesWithKeys() && !attributesBeside;
         Structure value = Structure.of(Tag.KEY_VALUE)
-                .add(ByteString.copyOf(Tag.KEY_MATERIAL, key.bytes))
+                .add(ByteStrings.copyOf(Tag.KEY_MATERIAL, key.bytes))
                 .addAll(within ? attributes : List.of())
                 .build();
         return answer().enumeration(Tag.OBJECT_TYPE, key.type.code())

@@ -2,6 +2,7 @@ package io.tidemark.kmip.ttlv;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.tidemark.kmip.testing.ByteStrings;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -40,7 +41,7 @@ final class Items {
             case ENUMERATION -> new TtlvItem.Enumeration(tag, random.nextInt());
             case BOOLEAN -> new TtlvItem.BooleanItem(tag, random.nextBoolean());
             case TEXT_STRING -> TextString.of(tag, "é".repeat(random.nextInt(9)) + "x".repeat(random.nextInt(9)));
-            case BYTE_STRING -> ByteString.copyOf(tag, byteArray(random, random.nextInt(40)));
+            case BYTE_STRING -> ByteStrings.copyOf(tag, byteArray(random, random.nextInt(40)));
             case DATE_TIME -> new TtlvItem.DateTime(tag, random.nextLong());
             case INTERVAL -> new TtlvItem.Interval(tag, random.nextInt() & 0xFFFF_FFFFL);
             case DATE_TIME_EXTENDED -> new TtlvItem.DateTimeExtended(tag, random.nextLong());

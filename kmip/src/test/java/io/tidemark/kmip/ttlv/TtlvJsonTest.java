@@ -2,6 +2,7 @@ package io.tidemark.kmip.ttlv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.kmip.testing.ByteStrings;
 import io.tidemark.kmip.ttlv.TtlvPrinter.Secrets;
 import java.math.BigInteger;
 import java.util.HexFormat;
@@ -22,7 +23,7 @@ final class TtlvJsonTest {
                 .add(new TtlvItem.BooleanItem(new Tag(0x540001), true))
                 .add(new TtlvItem.Interval(Tag.ROTATE_INTERVAL, 60))
                 .add(new TtlvItem.DateTime(Tag.TIME_STAMP, 1_795_355_132L))
-                .add(ByteString.copyOf(Tag.IV_COUNTER_NONCE, new byte[] {1, (byte) 0xAB}))
+                .add(ByteStrings.copyOf(Tag.IV_COUNTER_NONCE, new byte[] {1, (byte) 0xAB}))
                 .build();
 
         assertThat(hidden(item))
@@ -62,10 +63,10 @@ final class TtlvJsonTest {
         String key = "00112233445566778899aabbccddeeff";
         Structure block = Structure.of(Tag.KEY_BLOCK)
                 .add(Structure.of(Tag.KEY_VALUE)
-                        .add(ByteString.copyOf(Tag.KEY_MATERIAL, HexFormat.of().parseHex(key)))
+                        .add(ByteStrings.copyOf(Tag.KEY_MATERIAL, HexFormat.of().parseHex(key)))
                         .build())
                 .text(Tag.PASSWORD, "sesame")
-                .add(ByteString.copyOf(Tag.named("OpaqueDataValue").orElseThrow(), new byte[] {7, 7}))
+                .add(ByteStrings.copyOf(Tag.named("OpaqueDataValue").orElseThrow(), new byte[] {7, 7}))
                 .build();
 
         assertThat(hidden(block))

@@ -3,6 +3,7 @@ package io.tidemark.kmip.ttlv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.kmip.testing.ByteStrings;
 import java.util.Base64;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
@@ -26,7 +27,7 @@ final class TtlvPrinterTest {
                     .enumeration(Tag.ATTRIBUTE_VALUE, 2)
                     .build())
             .add(Structure.of(Tag.KEY_VALUE)
-                    .add(ByteString.copyOf(Tag.KEY_MATERIAL, HexFormat.of().parseHex(KEY)))
+                    .add(ByteStrings.copyOf(Tag.KEY_MATERIAL, HexFormat.of().parseHex(KEY)))
                     .build())
             .enumeration(Tag.ATTRIBUTE_REFERENCE, 0x42008D)
             .text(Tag.NAME_VALUE, "a\"b\u001B[2J")
@@ -67,7 +68,7 @@ final class TtlvPrinterTest {
         assertThat(MESSAGE.toString()).doesNotContain(KEY.substring(0, 8));
 
         Structure transparent = Structure.of(Tag.KEY_MATERIAL)
-                .add(ByteString.copyOf(new Tag(0x42002E), new byte[] {1, 2, 3}))
+                .add(ByteStrings.copyOf(new Tag(0x42002E), new byte[] {1, 2, 3}))
                 .add(new TtlvItem.BigIntegerItem(Tag.KEY, java.math.BigInteger.TEN))
                 .text(Tag.PASSWORD, "sesame")
                 .build();

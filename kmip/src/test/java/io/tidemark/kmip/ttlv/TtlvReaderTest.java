@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.tidemark.kmip.testing.ByteStrings;
 import java.math.BigInteger;
 import java.time.Instant;
 import java.util.List;
@@ -27,7 +28,7 @@ final class TtlvReaderTest {
         assertThat(Items.read("42002007 0000000B 48656C6C6F20576F 726C640000000000"))
                 .isEqualTo(TextString.of(TAG, "Hello World"));
         assertThat(Items.read("42002008 00000003 0102030000000000"))
-                .isEqualTo(ByteString.copyOf(TAG, new byte[] {1, 2, 3}));
+                .isEqualTo(ByteStrings.copyOf(TAG, new byte[] {1, 2, 3}));
         assertThat(((TtlvItem.DateTime) Items.read("42002009 00000008 0000000047DA67F8")).instant())
                 .isEqualTo(Instant.parse("2008-03-14T11:56:40Z"));
         assertThat(Items.read("4200200A 00000004 000D2F0000000000")).isEqualTo(new TtlvItem.Interval(TAG, 864_000));
@@ -126,7 +127,7 @@ final class TtlvReaderTest {
     @Test
     void read_emptyTextBytesAndStructure_areLegal() {
         assertThat(Items.read("42002007 00000000")).isEqualTo(TextString.of(TAG, ""));
-        assertThat(Items.read("42002008 00000000")).isEqualTo(ByteString.copyOf(TAG, new byte[0]));
+        assertThat(Items.read("42002008 00000000")).isEqualTo(ByteStrings.copyOf(TAG, new byte[0]));
         assertThat(Items.read("42007C01 00000000")).isEqualTo(new Structure(Tag.RESPONSE_PAYLOAD, List.of()));
     }
 
@@ -146,7 +147,8 @@ final class TtlvReaderTest {
                 .hasMessageContaining("8 are the most that a TextString may have");
         assertThatThrownBy(() -> reader.read(Items.bytes("42002004 00000018" + "00".repeat(24))))
                 .hasMessageContaining("16 are the most that a BigInteger may have");
-        assertThatThrownBy(() -> new TtlvReader(limits.withFrameBytes(15))
+        assertThatThrownBy(() -> new TtlvReader(new TtlvLimits(
+                                15, limits.depth(), limits.items(), limits.textBytes(), limits.bigIntegerBytes()))
                         .read(Items.bytes("42002007 00000008" + "41".repeat(8))))
                 .hasMessageContaining("15 are the most");
     }
@@ -175,11 +177,8 @@ final class TtlvReaderTest {
 
         TextString text = (TextString) Items.read(half);
 
-        assertThat(text.isUtf8()).isFalse();
         assertThat(text.value()).isEqualTo("AB\uFFFD");
         assertThat(Items.write(text)).isEqualToIgnoringCase(half.replace(" ", ""));
-        assertThat(((TextString) Items.read("42005507 00000003 EFBFBD0000000000")).isUtf8())
-                .isTrue();
     }
 
     @Test

@@ -288,7 +288,7 @@ final class FindingsTest {
                     Standing.Fault fault = caused == Concern.JOB_FAILED
                             ? new Standing.Fault(Instant.now(), "postgres", root + " is gone")
                             : null;
-                    metrics.tell(name -> new Standing.Schedule(null, null, null, 1, 0, fault));
+                    metrics.tell(name -> new Standing.Schedule(null, null, null, 1, 0, fault, null));
                 },
                 standing -> ServiceView.with(
                         standing,

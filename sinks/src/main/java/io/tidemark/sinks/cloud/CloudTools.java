@@ -41,7 +41,6 @@ public record CloudTools(
         Predicate<ObjectName> shortLived,
         @Nullable HttpProxy proxy,
         HttpClients clients) {
-
     /** For a connection that is never closed. */
     public CloudTools(
             PartMemory memory,
@@ -66,18 +65,6 @@ public record CloudTools(
                 shortLived,
                 proxy,
                 new HttpClients());
-    }
-    /** For a connection without a proxy, whose objects all get the configured storage class. */
-    public CloudTools(
-            PartMemory memory,
-            Scheduler files,
-            Supplier<Retry> partRetry,
-            Clock clock,
-            RandomGenerator random,
-            Map<String, String> environment,
-            Supplier<String> secret,
-            List<X509Certificate> trusted) {
-        this(memory, files, partRetry, clock, random, environment, secret, trusted, name -> false, null);
     }
 
     /** Returns the access tier or storage class for an object; null for the default of the account or bucket. */

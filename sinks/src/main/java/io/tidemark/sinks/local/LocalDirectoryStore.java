@@ -41,7 +41,6 @@ import reactor.core.scheduler.Scheduler;
  * <p>Source: docs/FORMAT.md.
  */
 public final class LocalDirectoryStore implements ObjectStore {
-
     private static final StoreCapabilities CAPABILITIES =
             new StoreCapabilities(StoreCapabilities.Durability.FSYNC, 8, Long.MAX_VALUE);
     private static final Path MOUNT_TABLE = Path.of("/proc/self/mounts");
@@ -94,16 +93,7 @@ public final class LocalDirectoryStore implements ObjectStore {
         return create(new LocalDirectoryStore(path, files, random, MOUNT_TABLE, PAGE_ENTRIES), served);
     }
 
-    /** As above, if no data directory is known. */
-    public static Mono<LocalDirectoryStore> create(Path path, Scheduler files, SecureRandom random) {
-        return create(path, null, files, random);
-    }
-
-    static Mono<LocalDirectoryStore> create(LocalDirectoryStore store) {
-        return create(store, null);
-    }
-
-    private static Mono<LocalDirectoryStore> create(LocalDirectoryStore store, @Nullable Path served) {
+    static Mono<LocalDirectoryStore> create(LocalDirectoryStore store, @Nullable Path served) {
         return Mono.fromSupplier(() -> {
                     store.makeRoot(served);
                     store.probe.mount();
@@ -293,7 +283,6 @@ public final class LocalDirectoryStore implements ObjectStore {
 
     /** The state of one listing. It reads the first directory when the first object is requested, on the file scheduler. */
     private final class Listing {
-
         private final String prefix;
         private final String after;
         private @Nullable SortedWalk walk;

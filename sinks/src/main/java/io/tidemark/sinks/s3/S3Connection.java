@@ -82,7 +82,6 @@ public final class S3Connection implements AutoCloseable {
             Predicate<ObjectName> shortLived,
             @Nullable HttpProxy proxy,
             @Nullable Random random) {
-
         /** For a connection that claims no names. */
         public Tools(
                 PartMemory memory,
@@ -93,15 +92,6 @@ public final class S3Connection implements AutoCloseable {
                 Predicate<ObjectName> shortLived,
                 @Nullable HttpProxy proxy) {
             this(memory, files, partRetry, clock, certificates, shortLived, proxy, null);
-        }
-        /** For a connection without a proxy, whose objects all get the configured storage class. */
-        public Tools(
-                PartMemory memory,
-                Scheduler files,
-                Supplier<Retry> partRetry,
-                Clock clock,
-                Function<Path, List<X509Certificate>> certificates) {
-            this(memory, files, partRetry, clock, certificates, name -> false, null);
         }
     }
 

@@ -91,13 +91,9 @@ public final class S3Store implements ObjectStore {
      * Checks that the bucket exists, and that its conditional writes and listings work. {@code init} calls this.
      *
      * @param trial an object name for the test, which nobody else uses
+     * @param advice the hint for a store without conditional writes
      * @return this store; fails with {@link StoreUnsuitable} if the bucket is missing, overwrites objects or lists them wrongly
      */
-    public Mono<ObjectStore> tried(ObjectName trial) {
-        return tried(trial, "take another store, or set the repository's s3.conditional-writes or s3.single-writer");
-    }
-
-    /** @param advice the hint for a store without conditional writes */
     public Mono<ObjectStore> tried(ObjectName trial, String advice) {
         Mono<Void> conditions = settings.write().condition() != WriteOptions.Condition.IF_NONE_MATCH
                 ? Mono.empty()

@@ -54,7 +54,7 @@ final class LocalDirectoryStoreTest extends ObjectStoreContract {
 
     @Override
     protected ObjectStore emptyStore() {
-        return now(LocalDirectoryStore.create(root(), files, new SecureRandom()));
+        return now(LocalDirectoryStore.create(root(), null, files, new SecureRandom()));
     }
 
     @AfterEach
@@ -92,7 +92,7 @@ final class LocalDirectoryStoreTest extends ObjectStoreContract {
     void create_onAnExistingRoot_changesNothing() {
         put("a", bytes("x"));
 
-        LocalDirectoryStore again = now(LocalDirectoryStore.create(root(), files, new SecureRandom()));
+        LocalDirectoryStore again = now(LocalDirectoryStore.create(root(), null, files, new SecureRandom()));
 
         assertThat(collect(again.get(ObjectName.of("a")))).isEqualTo(bytes("x"));
     }
@@ -101,7 +101,7 @@ final class LocalDirectoryStoreTest extends ObjectStoreContract {
     void create_whereAFileIs_isRefused() throws IOException {
         Path file = Files.createFile(directory.resolve("file"));
 
-        StepVerifier.create(LocalDirectoryStore.create(file, files, new SecureRandom()))
+        StepVerifier.create(LocalDirectoryStore.create(file, null, files, new SecureRandom()))
                 .expectError(StoreUnsuitable.class)
                 .verify(PATIENCE);
     }
@@ -393,7 +393,7 @@ final class LocalDirectoryStoreTest extends ObjectStoreContract {
         Files.writeString(table, "filer:/x " + directory.toRealPath() + " nfs4 rw,soft 0 0\n");
         LocalDirectoryStore soft = new LocalDirectoryStore(root(), files, new SecureRandom(), table, 10);
 
-        fails(StoreUnsuitable.class, LocalDirectoryStore.create(soft));
+        fails(StoreUnsuitable.class, LocalDirectoryStore.create(soft, null));
         fails(StoreUnsuitable.class, soft.putIfAbsent(ObjectName.of("a"), ObjectBody.of(bytes("x"))));
 
         assertThat(names("")).isEmpty();

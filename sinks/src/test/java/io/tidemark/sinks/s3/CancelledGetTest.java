@@ -198,6 +198,8 @@ final class CancelledGetTest {
                         files,
                         () -> Retry.max(0),
                         Clock.systemUTC(),
-                        file -> List.of()));
+                        file -> List.of(),
+                        name -> false,
+                        null));
     }
 }

@@ -82,7 +82,9 @@ final class LateAnswerTest {
                 Schedulers.immediate(),
                 () -> Retry.max(0),
                 Clock.systemUTC(),
-                file -> List.of());
+                file -> List.of(),
+                name -> false,
+                null);
         CredentialSource credentials = new CredentialSource(
                 new S3Credentials.Given("a test", () -> new S3Credentials.KeyPair("AKIATEST", "secret")), null);
         S3Failure failure = new S3Failure(settings, credentials, new SigningRegion(settings), tools.clock(), null);

@@ -179,7 +179,8 @@ final class OtherStoresTest {
                 S3Fault.on(S3Operation.PUT_OBJECT).nth(13).answers(409, "OperationAborted"),
                 S3Fault.on(S3Operation.COMPLETE_MULTIPART_UPLOAD).untilAfter(3).answersOkWith("OperationAborted"));
 
-        assertThat(store.tried(ObjectName.of("index/check/trial")).block(PATIENCE))
+        assertThat(store.tried(ObjectName.of("index/check/trial"), "set s3.single-writer")
+                        .block(PATIENCE))
                 .isSameAs(store);
         assertThat(scripted.server.keys()).isEmpty();
         assertThat(scripted.server.uploads()).isEmpty();

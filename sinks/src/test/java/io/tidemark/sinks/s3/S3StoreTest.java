@@ -188,7 +188,7 @@ final class S3StoreTest {
     void aStoreThatKeepsItsConditions_isTriedInBothWays_andNothingStays() {
         S3Store store = playing();
 
-        assertThat(store.tried(TRIAL).block(PATIENCE)).isSameAs(store);
+        assertThat(store.tried(TRIAL, "set s3.single-writer").block(PATIENCE)).isSameAs(store);
 
         assertThat(operations()).contains(S3Operation.PUT_OBJECT, S3Operation.COMPLETE_MULTIPART_UPLOAD);
         assertThat(store.list("").collectList().block(PATIENCE)).isEmpty();
@@ -199,7 +199,7 @@ final class S3StoreTest {
     void aStoreThatIgnoresConditions_isRefused() {
         S3Store store = playing(S3Fault.on(S3Operation.PUT_OBJECT).ignoresTheCondition());
 
-        assertThat(failure(store.tried(TRIAL)))
+        assertThat(failure(store.tried(TRIAL, "set s3.single-writer")))
                 .isInstanceOf(StoreUnsuitable.class)
                 .hasMessageContainingAll("overwrites: ", "s3.single-writer");
     }
@@ -210,7 +210,7 @@ final class S3StoreTest {
         S3Store store =
                 playing(S3Fault.on(S3Operation.COMPLETE_MULTIPART_UPLOAD).ignoresTheCondition());
 
-        assertThat(failure(store.tried(TRIAL)))
+        assertThat(failure(store.tried(TRIAL, "set s3.single-writer")))
                 .isInstanceOf(StoreUnsuitable.class)
                 .hasMessageContainingAll("overwrites objects that are uploaded in parts", "s3.single-writer");
         assertThat(store.list("").collectList().block(PATIENCE)).isEmpty();
@@ -223,7 +223,7 @@ final class S3StoreTest {
                 S3Fault.on(S3Operation.PUT_OBJECT).nth(1).losesTheAnswer(),
                 S3Fault.on(S3Operation.COMPLETE_MULTIPART_UPLOAD).nth(2).answers(409, "ConditionalRequestConflict"));
 
-        assertThat(store.tried(TRIAL).block(PATIENCE)).isSameAs(store);
+        assertThat(store.tried(TRIAL, "set s3.single-writer").block(PATIENCE)).isSameAs(store);
     }
 
     @Test
@@ -231,7 +231,7 @@ final class S3StoreTest {
         S3Store store = playing(S3Fault.on(S3Operation.DELETE_OBJECT, S3Operation.ABORT_MULTIPART_UPLOAD)
                 .answers(403, "AccessDenied"));
 
-        assertThat(store.tried(TRIAL).block(PATIENCE)).isSameAs(store);
+        assertThat(store.tried(TRIAL, "set s3.single-writer").block(PATIENCE)).isSameAs(store);
     }
 
     @Test

@@ -91,7 +91,9 @@ final class SortedListingTest {
     void trial_acceptsBothOrders_andLeavesNothing() {
         scripted.server.listDirectoryByDirectory();
 
-        assertThat(scripted.store().tried(ObjectName.of("index/check/trial")).block(PATIENCE))
+        assertThat(scripted.store()
+                        .tried(ObjectName.of("index/check/trial"), "set s3.single-writer")
+                        .block(PATIENCE))
                 .isNotNull();
 
         assertThat(scripted.server.keys()).isEmpty();
@@ -102,7 +104,7 @@ final class SortedListingTest {
         scripted.server.play(S3Fault.on(S3Operation.LIST_OBJECTS_V2).answersBody(200, page()));
 
         assertThatThrownBy(() -> scripted.store()
-                        .tried(ObjectName.of("index/check/trial"))
+                        .tried(ObjectName.of("index/check/trial"), "set s3.single-writer")
                         .block(PATIENCE))
                 .isInstanceOf(StoreUnsuitable.class)
                 .hasMessageContaining("does not list");

@@ -35,7 +35,13 @@ final class BucketConnections implements AutoCloseable {
         this.identity = identity;
         this.policy = new RetryPolicy(Duration.ofMillis(10), Duration.ofMillis(200), deadline, Duration.ofMillis(800));
         this.tools = new S3Connection.Tools(
-                memory, files, () -> policy.retry("put a part", RANDOM, files), Clock.systemUTC(), file -> List.of());
+                memory,
+                files,
+                () -> policy.retry("put a part", RANDOM, files),
+                Clock.systemUTC(),
+                file -> List.of(),
+                name -> false,
+                null);
     }
 
     ObjectStore store(RepositoryPlace.Bucket place, String cluster) {

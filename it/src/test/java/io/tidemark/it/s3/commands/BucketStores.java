@@ -25,7 +25,7 @@ final class BucketStores implements Stores {
     @Override
     public Mono<ObjectStore> newRoot(ClusterSettings cluster, RepositorySettings repository) {
         return buckets.bare(place(repository), cluster.name())
-                .tried(ObjectNames.index("check/" + UUID.randomUUID()))
+                .tried(ObjectNames.index("check/" + UUID.randomUUID()), "set s3.single-writer")
                 .map(buckets::patient);
     }
 

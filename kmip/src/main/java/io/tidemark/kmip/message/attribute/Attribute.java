@@ -29,11 +29,6 @@ public record Attribute(AttributeName name, int index, TtlvItem value) {
         return new Attribute(AttributeName.of(value.tag()), 0, value);
     }
 
-    /** Returns a text attribute of this client. KMIP 1.x writes its name as {@code x-name}. */
-    public static Attribute custom(String name, String value) {
-        return new Attribute(new AttributeName("x", name), 0, TextString.of(Tag.ATTRIBUTE_VALUE, value));
-    }
-
     public static Attribute name(String name) {
         return name(TextString.of(Tag.NAME_VALUE, name));
     }

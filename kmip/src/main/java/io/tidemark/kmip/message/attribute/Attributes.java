@@ -1,14 +1,10 @@
 package io.tidemark.kmip.message.attribute;
 
-import io.tidemark.kmip.message.Bytes;
 import io.tidemark.kmip.message.ProtocolVersion;
-import io.tidemark.kmip.ttlv.ByteString;
 import io.tidemark.kmip.ttlv.MalformedMessage;
 import io.tidemark.kmip.ttlv.Structure;
 import io.tidemark.kmip.ttlv.Tag;
-import io.tidemark.kmip.ttlv.TextString;
 import io.tidemark.kmip.ttlv.TtlvItem;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,9 +14,6 @@ import org.jspecify.annotations.Nullable;
 /** Several attributes in their order: those of an object, or those in a request. */
 public record Attributes(List<Attribute> list) {
     public static final Attributes NONE = new Attributes(List.of());
-
-    private static final int SHA_256 = 6;
-    private static final int RAW = 1;
 
     public Attributes {
         list = List.copyOf(list);
@@ -138,41 +131,6 @@ public record Attributes(List<Attribute> list) {
             }
         }
         return names;
-    }
-
-    /** Returns the SHA-256 digest of the raw key, if the server sends it. Cosmian does, PyKMIP does not. */
-    public Optional<Bytes> sha256() {
-        for (Attribute attribute : list) {
-            if (attribute.value().tag().equals(Tag.DIGEST)
-                    && attribute.value() instanceof Structure digest
-                    && digest.enumerationOr(Tag.HASHING_ALGORITHM, 0) == SHA_256
-                    && digest.enumerationOr(Tag.KEY_FORMAT_TYPE, RAW) == RAW) {
-                return Optional.of(Bytes.of(digest.required(Tag.DIGEST_VALUE, ByteString.class)));
-            }
-        }
-        return Optional.empty();
-    }
-
-    /** Returns a date, such as Activation Date or Destroy Date. */
-    public Optional<Instant> date(Tag tag) {
-        TtlvItem.DateTime found = single(tag, TtlvItem.DateTime.class);
-        return found == null ? Optional.empty() : Optional.of(found.instant());
-    }
-
-    /** Returns an attribute that is true or false, such as Sensitive or Extractable; empty if the server does not send it. */
-    public Optional<Boolean> flag(Tag tag) {
-        TtlvItem.BooleanItem found = single(tag, TtlvItem.BooleanItem.class);
-        return found == null ? Optional.empty() : Optional.of(found.value());
-    }
-
-    /** Returns the text of a vendor's attribute, in any version. */
-    public Optional<String> custom(AttributeName name) {
-        for (Attribute attribute : list) {
-            if (attribute.name().equals(name) && attribute.value() instanceof TextString text) {
-                return Optional.of(text.value());
-            }
-        }
-        return Optional.empty();
     }
 
     /** Shows only the names, because a value could be secret. */

@@ -28,10 +28,6 @@ public record Get(
         return new Get(id, null, null);
     }
 
-    public static Get wrapped(UniqueIdentifier id, KeyWrapping wrapping) {
-        return new Get(id, null, wrapping);
-    }
-
     @Override
     public Operation operation() {
         return Operation.GET;

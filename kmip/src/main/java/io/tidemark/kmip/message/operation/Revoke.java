@@ -37,10 +37,6 @@ public record Revoke(
         }
     }
 
-    public static Revoke because(UniqueIdentifier id, Reason reason) {
-        return new Revoke(id, reason, "", null);
-    }
-
     @Override
     public Operation operation() {
         return Operation.REVOKE;

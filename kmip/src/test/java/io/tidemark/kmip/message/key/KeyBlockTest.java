@@ -8,6 +8,7 @@ import io.netty.buffer.Unpooled;
 import io.tidemark.kmip.KeyMaterial;
 import io.tidemark.kmip.UniqueIdentifier;
 import io.tidemark.kmip.message.attribute.ObjectType;
+import io.tidemark.kmip.testing.ByteStrings;
 import io.tidemark.kmip.ttlv.ByteString;
 import io.tidemark.kmip.ttlv.MalformedMessage;
 import io.tidemark.kmip.ttlv.Structure;
@@ -41,7 +42,7 @@ final class KeyBlockTest {
     @Test
     void read_ofATransparentKey_takesWhatStandsWithin() {
         Structure material = Structure.of(Tag.KEY_MATERIAL)
-                .add(ByteString.copyOf(Tag.KEY, KEY))
+                .add(ByteStrings.copyOf(Tag.KEY, KEY))
                 .build();
 
         try (KeyBlock key = KeyBlock.read(block(7, value(material), 256, null), null)) {
@@ -55,7 +56,7 @@ final class KeyBlockTest {
         byte[] wrapped = new byte[40];
 
         for (TtlvItem value : new TtlvItem[] {
-            ByteString.copyOf(Tag.KEY_VALUE, wrapped), value(ByteString.copyOf(Tag.KEY_MATERIAL, wrapped))
+            ByteStrings.copyOf(Tag.KEY_VALUE, wrapped), value(ByteStrings.copyOf(Tag.KEY_MATERIAL, wrapped))
         }) {
             try (KeyBlock key = KeyBlock.read(block(1, value, 256, WRAPPING), WRAPPING)) {
                 assertThat(key.material().length()).isEqualTo(40);
@@ -68,16 +69,16 @@ final class KeyBlockTest {
     void read_wrappedWhereClearWasAskedFor_orTheOtherWay_isRefused() {
         refused(
                 "is wrapped, expected an unwrapped one",
-                block(1, ByteString.copyOf(Tag.KEY_VALUE, KEY), 256, WRAPPING),
+                block(1, ByteStrings.copyOf(Tag.KEY_VALUE, KEY), 256, WRAPPING),
                 null);
         refused("is not wrapped, expected a wrapped one", block(1, value(clear(32)), 256, null), WRAPPING);
         refused(
                 "with another key or in another way",
-                block(1, ByteString.copyOf(Tag.KEY_VALUE, KEY), 256, WRAPPING),
+                block(1, ByteStrings.copyOf(Tag.KEY_VALUE, KEY), 256, WRAPPING),
                 new KeyWrapping(new UniqueIdentifier("other"), WrapMode.NIST_KEY_WRAP));
         refused(
                 "of an unwrapped key is of type ByteString",
-                block(1, ByteString.copyOf(Tag.KEY_VALUE, KEY), 256, null),
+                block(1, ByteStrings.copyOf(Tag.KEY_VALUE, KEY), 256, null),
                 null);
     }
 
@@ -135,7 +136,7 @@ final class KeyBlockTest {
     }
 
     private static ByteString clear(int length) {
-        return ByteString.copyOf(Tag.KEY_MATERIAL, new byte[length]);
+        return ByteStrings.copyOf(Tag.KEY_MATERIAL, new byte[length]);
     }
 
     private static Structure value(TtlvItem material) {

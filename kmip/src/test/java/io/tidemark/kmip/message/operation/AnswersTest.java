@@ -10,6 +10,7 @@ import io.tidemark.kmip.message.ProtocolVersion;
 import io.tidemark.kmip.message.RequestPayload;
 import io.tidemark.kmip.message.attribute.Attributes;
 import io.tidemark.kmip.message.attribute.UsageMask;
+import io.tidemark.kmip.testing.ByteStrings;
 import io.tidemark.kmip.ttlv.ByteString;
 import io.tidemark.kmip.ttlv.MalformedMessage;
 import io.tidemark.kmip.ttlv.Structure;
@@ -29,7 +30,7 @@ final class AnswersTest {
                 new Activate(ID),
                 new Destroy(ID),
                 new Export(ID, null),
-                Revoke.because(ID, Revoke.Reason.SUPERSEDED))) {
+                new Revoke(ID, Revoke.Reason.SUPERSEDED, "", null))) {
             refused(
                     "about object other, and id was asked for",
                     request,
@@ -78,8 +79,8 @@ final class AnswersTest {
     void encrypt_withoutTagOrWithAnotherNonce_isRefused() {
         try (KeyMaterial secret = KeyMaterial.copyOf(new byte[16])) {
             Encrypt encrypt = new Encrypt(ID, secret, NONCE, Bytes.of(new byte[3]));
-            ByteString data = ByteString.copyOf(Tag.DATA, new byte[16]);
-            ByteString tag = ByteString.copyOf(Tag.AUTHENTICATED_ENCRYPTION_TAG, new byte[16]);
+            ByteString data = ByteStrings.copyOf(Tag.DATA, new byte[16]);
+            ByteString tag = ByteStrings.copyOf(Tag.AUTHENTICATED_ENCRYPTION_TAG, new byte[16]);
 
             assertThat(encrypt.read(payload("id").add(data).add(tag).build(), ProtocolVersion.V1_4)
                             .tag()
@@ -93,7 +94,7 @@ final class AnswersTest {
                     "16 bytes of plaintext became 32",
                     encrypt,
                     payload("id")
-                            .add(ByteString.copyOf(Tag.DATA, new byte[32]))
+                            .add(ByteStrings.copyOf(Tag.DATA, new byte[32]))
                             .add(tag)
                             .build());
             refused(
@@ -101,14 +102,14 @@ final class AnswersTest {
                     encrypt,
                     payload("id")
                             .add(data)
-                            .add(ByteString.copyOf(Tag.AUTHENTICATED_ENCRYPTION_TAG, new byte[8]))
+                            .add(ByteStrings.copyOf(Tag.AUTHENTICATED_ENCRYPTION_TAG, new byte[8]))
                             .build());
             refused(
                     "did not use the nonce",
                     encrypt,
                     payload("id")
                             .add(data)
-                            .add(ByteString.copyOf(Tag.IV_COUNTER_NONCE, new byte[] {1}))
+                            .add(ByteStrings.copyOf(Tag.IV_COUNTER_NONCE, new byte[] {1}))
                             .add(tag)
                             .build());
         }
@@ -121,13 +122,13 @@ final class AnswersTest {
         refused(
                 "16 bytes of ciphertext became 5",
                 decrypt,
-                payload("id").add(ByteString.copyOf(Tag.DATA, new byte[5])).build());
+                payload("id").add(ByteStrings.copyOf(Tag.DATA, new byte[5])).build());
     }
 
     @Test
     void rngRetrieve_ofAnotherLength_isRefused() {
         Structure short4 = Structure.of(Tag.RESPONSE_PAYLOAD)
-                .add(ByteString.copyOf(Tag.DATA, new byte[4]))
+                .add(ByteStrings.copyOf(Tag.DATA, new byte[4]))
                 .build();
 
         refused("4 random bytes, and 8 were asked for", new RngRetrieve(8), short4);

@@ -11,6 +11,7 @@ import io.tidemark.pipeline.base.config.ArchiveGetSettings;
 import io.tidemark.pipeline.base.config.Requirement;
 import io.tidemark.pipeline.base.config.TdeSettings;
 import io.tidemark.pipeline.base.event.Event;
+import io.tidemark.pipeline.keys.NoMemory;
 import io.tidemark.pipeline.keys.OutageMemory;
 import io.tidemark.pipeline.keys.RepositoryOutages;
 import io.tidemark.pipeline.keys.TimeMarks;
@@ -27,6 +28,7 @@ import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.sealed.Facts;
 import io.tidemark.pipeline.repository.catalog.sealed.PutReceipt;
 import io.tidemark.pipeline.repository.catalog.sealed.SealedBody;
+import io.tidemark.pipeline.repository.catalog.segments.ChosenBranch;
 import io.tidemark.pipeline.repository.catalog.testing.FixedKeyring;
 import io.tidemark.pipeline.repository.stage.Bytes;
 import io.tidemark.pipeline.repository.stage.Compress;
@@ -72,10 +74,10 @@ public final class ArchiveBench implements AutoCloseable {
     Clock clock = CLOCK;
     public Duration deadline = Duration.ofSeconds(60);
     Duration patience = Duration.ZERO;
-    AdmissionMemory admissions = AdmissionMemory.none();
+    AdmissionMemory admissions = NoMemory.ofAdmissions();
     CaptureMemory captures = CaptureMemory.none();
-    OutageMemory outages = OutageMemory.none();
-    RepositoryOutages repositoryOutages = RepositoryOutages.none();
+    OutageMemory outages = NoMemory.ofKeyOutages();
+    RepositoryOutages repositoryOutages = NoMemory.ofRepositoryOutages();
     TimeMarks histories = new NoMarks();
     SystemIdentifier system = SYSTEM_ID;
     WalSegmentSize segmentSize = WalSegmentSize.MIN;
@@ -214,7 +216,8 @@ public final class ArchiveBench implements AutoCloseable {
                 .fetch(new FetchRequest(
                         WalFileName.parse(file).orElseThrow(),
                         Path.of("pg_wal", "RECOVERYXLOG"),
-                        through == null ? null : WalFixtures.name(through)));
+                        through == null ? null : WalFixtures.name(through),
+                        ChosenBranch.none()));
     }
 
     public byte[] fetched() throws IOException {

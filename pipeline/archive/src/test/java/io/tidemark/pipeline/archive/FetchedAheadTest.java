@@ -7,6 +7,7 @@ import io.tidemark.crypto.tde.wal.WalRangeTable;
 import io.tidemark.pipeline.archive.Answer.Found;
 import io.tidemark.pipeline.archive.request.FetchRequest;
 import io.tidemark.pipeline.postgres.wal.WalFileName;
+import io.tidemark.pipeline.repository.catalog.segments.ChosenBranch;
 import io.tidemark.pipeline.repository.stage.DurableFile.Admission;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.StoreUnavailable;
@@ -163,7 +164,8 @@ final class FetchedAheadTest {
     }
 
     private static FetchRequest request(String name) {
-        return new FetchRequest(WalFileName.parse(name).orElseThrow(), Path.of("pg_wal", "RECOVERYXLOG"), null);
+        return new FetchRequest(
+                WalFileName.parse(name).orElseThrow(), Path.of("pg_wal", "RECOVERYXLOG"), null, ChosenBranch.none());
     }
 
     private Stream<String> filesInWal() throws IOException {

@@ -20,6 +20,7 @@ import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.sealed.Facts;
+import io.tidemark.pipeline.repository.catalog.segments.ChosenBranch;
 import io.tidemark.pipeline.repository.catalog.segments.StreamedSegments;
 import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ForwardingStore;
@@ -400,7 +401,11 @@ final class StandbyCallTest {
         Mono<StandbyState> state = canBeAsked ? Mono.just(new StandbyState(request, own, own, null)) : Mono.empty();
         return bench.fetcher()
                 .forStandby(new StandbyOptions(caller, withoutArchive, state, null))
-                .fetch(new FetchRequest(WalFileName.parse(file).orElseThrow(), Path.of("pg_wal/RECOVERYXLOG"), through))
+                .fetch(new FetchRequest(
+                        WalFileName.parse(file).orElseThrow(),
+                        Path.of("pg_wal/RECOVERYXLOG"),
+                        through,
+                        ChosenBranch.none()))
                 .block(Duration.ofMinutes(2));
     }
 }

@@ -158,7 +158,8 @@ final class StreamedFetchTest {
         return bench.fetcher()
                 .forStandby(new StandbyOptions(
                         StandbyOptions.Caller.SERVER, StandbyOptions.WithoutArchive.GO_ON, Mono.empty(), null))
-                .fetch(new FetchRequest(new WalFileName.Segment(NAME), Path.of("pg_wal/RECOVERYXLOG"), null))
+                .fetch(new FetchRequest(
+                        new WalFileName.Segment(NAME), Path.of("pg_wal/RECOVERYXLOG"), null, ChosenBranch.none()))
                 .block();
     }
 

@@ -19,6 +19,7 @@ import io.tidemark.pipeline.postgres.wal.MadeSegment;
 import io.tidemark.pipeline.postgres.wal.WalFileName;
 import io.tidemark.pipeline.repository.catalog.expiry.ExpiredWal;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.repository.catalog.segments.ChosenBranch;
 import io.tidemark.pipeline.repository.stage.Compress;
 import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ObjectName;
@@ -107,7 +108,8 @@ final class WalFetcherTest {
         Path destination = Path.of("pg_wal", "none", "RECOVERYXLOG");
 
         InDoubt doubt = doubt(bench.fetcher()
-                .fetch(new FetchRequest(WalFileName.parse(SEGMENT).orElseThrow(), destination, null)));
+                .fetch(new FetchRequest(
+                        WalFileName.parse(SEGMENT).orElseThrow(), destination, null, ChosenBranch.none())));
 
         assertThat(doubt.why())
                 .isInstanceOf(PostgresFailed.class)

@@ -17,6 +17,7 @@ import io.tidemark.pipeline.keys.tde.replay.RestoredTablespaces;
 import io.tidemark.pipeline.postgres.wal.MadeWal;
 import io.tidemark.pipeline.postgres.wal.WalFileName;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.repository.catalog.segments.ChosenBranch;
 import io.tidemark.pipeline.repository.stage.Bytes;
 import io.tidemark.pipeline.repository.stage.DurableFile.Admission;
 import io.tidemark.pipeline.repository.stage.DurableFile.Synchronising;
@@ -105,7 +106,9 @@ final class WrittenAheadTest {
     void file_isNotDeliveredToAnotherCaller() throws Exception {
         stored();
 
-        requireRefused(written(SEGMENT), new FetchRequest(request(SEGMENT).file(), Path.of("elsewhere"), null));
+        requireRefused(
+                written(SEGMENT),
+                new FetchRequest(request(SEGMENT).file(), Path.of("elsewhere"), null, ChosenBranch.none()));
         assertThat(bench.data.resolve("elsewhere")).doesNotExist();
     }
 
@@ -200,7 +203,8 @@ final class WrittenAheadTest {
         Path other = Files.createFile(bench.data.resolve("pg_wal/xlogtemp.promotion-waits"));
 
         awaitDone(bench.fetcher()
-                .removeWrittenAhead(new FetchRequest(request(SEGMENT).file(), Path.of("pg_wal", SEGMENT), null)));
+                .removeWrittenAhead(new FetchRequest(
+                        request(SEGMENT).file(), Path.of("pg_wal", SEGMENT), null, ChosenBranch.none())));
         assertThat(server.temporaryFiles()).hasSize(3);
 
         awaitDone(bench.fetcher().removeWrittenAhead(request(SEGMENT)));
@@ -334,6 +338,6 @@ final class WrittenAheadTest {
     }
 
     private static FetchRequest request(String name) {
-        return new FetchRequest(WalFileName.parse(name).orElseThrow(), RECOVERED, null);
+        return new FetchRequest(WalFileName.parse(name).orElseThrow(), RECOVERED, null, ChosenBranch.none());
     }
 }

@@ -215,7 +215,7 @@ final class VerifiedBackupTest {
 
     @Test
     void corruptPartThatOnlyTheOlderBackupNeeds_sparesTheNewerOne() throws IOException {
-        bench.settings = new BackupSettings(3, 4, 64 << 20, 2_000, bench.scratch(""), "tidemark test");
+        bench.settings = new BackupSettings(3, 4, 64 << 20, 1, 2_000, bench.scratch(""), "tidemark test");
         BackupLabel older = bench.run().header().label();
         Map<Integer, ManifestLine.Pack> packs =
                 Map.of(1, (ManifestLine.Pack) shelf.manifest(older).get(1));

@@ -34,19 +34,4 @@ public interface GenerationMemory {
 
     /** Remembers the result of a listing. The generation is kept unless a higher one is known. */
     Mono<Void> remember(String cluster, String location, int generation);
-
-    /** Returns a memory that remembers nothing. */
-    static GenerationMemory none() {
-        return new GenerationMemory() {
-            @Override
-            public Mono<Recollection> recall(String cluster, String location) {
-                return Mono.just(Recollection.NOTHING);
-            }
-
-            @Override
-            public Mono<Void> remember(String cluster, String location, int generation) {
-                return Mono.empty();
-            }
-        };
-    }
 }

@@ -29,7 +29,6 @@ import reactor.core.scheduler.Schedulers;
  * is used, so archiving with key files loads none for connections.
  */
 public final class KeyServers implements AutoCloseable {
-
     /**
      * The highest number of keys that are kept for one server. A repository may name more, because anybody who can write there
      * can add generations.
@@ -47,18 +46,8 @@ public final class KeyServers implements AutoCloseable {
      * @param loops called when the first connection is made
      * @param environment for passwords
      * @param events called when the first server is used
+     * @param proxy called when a client is made; returns null if none is configured
      */
-    public KeyServers(
-            Supplier<EventLoops> loops,
-            Scheduler files,
-            SecureRandom random,
-            Map<String, String> environment,
-            Supplier<EventLog> events,
-            Clock clock) {
-        this(loops, files, random, environment, events, clock, () -> null);
-    }
-
-    /** @param proxy called when a client is made; returns null if none is configured */
     public KeyServers(
             Supplier<EventLoops> loops,
             Scheduler files,

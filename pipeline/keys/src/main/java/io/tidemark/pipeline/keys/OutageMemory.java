@@ -21,24 +21,4 @@ public interface OutageMemory {
 
     /** Forgets the outage, because the key server has answered. */
     Mono<Void> cameBack(SystemIdentifier system, Node node);
-
-    /** Returns a memory that remembers nothing. */
-    static OutageMemory none() {
-        return new OutageMemory() {
-            @Override
-            public Mono<Boolean> isAway(SystemIdentifier system, Node node) {
-                return Mono.just(false);
-            }
-
-            @Override
-            public Mono<Void> wentAway(SystemIdentifier system, Node node) {
-                return Mono.empty();
-            }
-
-            @Override
-            public Mono<Void> cameBack(SystemIdentifier system, Node node) {
-                return Mono.empty();
-            }
-        };
-    }
 }

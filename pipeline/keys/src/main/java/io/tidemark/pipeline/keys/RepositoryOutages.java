@@ -30,24 +30,4 @@ public interface RepositoryOutages {
 
     /** Remembers that a repository has answered. Returns whether it had failed before. */
     Mono<Boolean> answered(String place);
-
-    /** Returns a memory that remembers nothing. */
-    static RepositoryOutages none() {
-        return new RepositoryOutages() {
-            @Override
-            public Mono<Instant> pausedUntil(String place) {
-                return Mono.empty();
-            }
-
-            @Override
-            public Mono<Instant> failed(String place) {
-                return Mono.empty();
-            }
-
-            @Override
-            public Mono<Boolean> answered(String place) {
-                return Mono.just(false);
-            }
-        };
-    }
 }

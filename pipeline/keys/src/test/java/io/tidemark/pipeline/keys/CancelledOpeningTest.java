@@ -38,7 +38,7 @@ final class CancelledOpeningTest {
     @MethodSource("cancels")
     void open_cancelledWhenTheKeysetIsThere_leavesNoneUnwiped(Opener opener, Cancel moment)
             throws InterruptedException {
-        assertNoneIsLeft(moment, access(opener, GenerationMemory.none()));
+        assertNoneIsLeft(moment, access(opener, NoMemory.ofGenerations()));
     }
 
     @Test

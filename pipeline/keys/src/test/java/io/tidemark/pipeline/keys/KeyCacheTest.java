@@ -144,7 +144,13 @@ class KeyCacheTest {
 
     private ConfiguredKeys keys(String lifetime) {
         KeyServers servers = new KeyServers(
-                () -> LOOPS, Schedulers.boundedElastic(), TestCluster.RANDOM, Map.of(), () -> cluster.log, clock);
+                () -> LOOPS,
+                Schedulers.boundedElastic(),
+                TestCluster.RANDOM,
+                Map.of(),
+                () -> cluster.log,
+                clock,
+                () -> null);
         opened.add(servers);
         return new ConfiguredKeys(
                 configuration(lifetime).keys(), Map.of(), TestCluster.RANDOM, Schedulers.boundedElastic(), servers);

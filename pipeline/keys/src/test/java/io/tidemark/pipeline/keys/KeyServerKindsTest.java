@@ -38,7 +38,8 @@ final class KeyServerKindsTest {
             new SecureRandom(),
             Map.of(),
             EventLog::silent,
-            Clock.systemUTC());
+            Clock.systemUTC(),
+            () -> null);
 
     static Stream<Named<KeyServerKind>> kinds() {
         return new KeyServerKinds().kinds().stream().map(kind -> Named.of(kind.word(), kind));

@@ -65,9 +65,18 @@ final class KeyServerSettingsTest {
                                 "kv/pg",
                                 Path.of("/t"),
                                 "a/",
-                                Path.of("/ca")),
+                                Path.of("/ca"),
+                                null,
+                                List.of()),
                         new VaultSettings(
-                                "plain", URI.create("https://vault:8200"), "secret", Path.of("/t"), null, null));
+                                "plain",
+                                URI.create("https://vault:8200"),
+                                "secret",
+                                Path.of("/t"),
+                                null,
+                                null,
+                                null,
+                                List.of()));
         assertThat(configuration.keys().recipients())
                 .containsExactly(new RecipientSettings.OfProvider("plain", "tidemark prod", How.GET));
     }

@@ -111,7 +111,7 @@ class KeysetAccessTest {
         KeysetAccess wrong = new KeysetAccess(
                 List.of(new FileIdentity(other.key)),
                 RootExpectation.exactly(cluster.root()),
-                GenerationMemory.none(),
+                NoMemory.ofGenerations(),
                 cluster.log);
 
         assertThatThrownBy(() -> open(wrong))
@@ -132,7 +132,7 @@ class KeysetAccessTest {
         KeysetAccess wrong = new KeysetAccess(
                 List.of(new RecoveryIdentity(Mono.fromSupplier(() -> RecoveryPrivateKey.generate(TestCluster.RANDOM)))),
                 RootExpectation.exactly(cluster.root()),
-                GenerationMemory.none(),
+                NoMemory.ofGenerations(),
                 cluster.log);
 
         assertThatThrownBy(() -> open(wrong))

@@ -218,7 +218,7 @@ class ServerRecipientTest {
         return one(new KeysetAccess(
                         List.of(identity),
                         RootExpectation.exactly(cluster.root()),
-                        GenerationMemory.none(),
+                        NoMemory.ofGenerations(),
                         cluster.log)
                 .open(cluster.store, cluster.marker));
     }

@@ -79,7 +79,8 @@ final class TdeProvidersTest {
                 new SecureRandom(),
                 Map.of(),
                 EventLog::silent,
-                Clock.systemUTC());
+                Clock.systemUTC(),
+                () -> null);
         ConfiguredKeys keys = new ConfiguredKeys(
                 ConfigurationReader.read(
                                 null,

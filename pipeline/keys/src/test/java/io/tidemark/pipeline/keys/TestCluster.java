@@ -80,7 +80,7 @@ final class TestCluster {
     }
 
     KeysetAccess access(RootExpectation root) {
-        return access(root, GenerationMemory.none());
+        return access(root, NoMemory.ofGenerations());
     }
 
     KeysetAccess access(RootExpectation root, GenerationMemory memory) {
@@ -93,6 +93,6 @@ final class TestCluster {
                         recovery.toPem().copy(io.tidemark.crypto.KeyAccess.insecure()),
                         java.nio.charset.StandardCharsets.US_ASCII),
                 null)));
-        return new KeysetAccess(List.of(identity), root, GenerationMemory.none(), log);
+        return new KeysetAccess(List.of(identity), root, NoMemory.ofGenerations(), log);
     }
 }

@@ -7,14 +7,10 @@ public final class TimelineHistoryFile {
     private final String name;
     private final byte[] content;
 
-    TimelineHistoryFile(String name, byte[] content) {
+    /** @param content given: the caller must not change it */
+    public TimelineHistoryFile(String name, byte[] content) {
         this.name = name;
         this.content = content;
-    }
-
-    /** @param content copied */
-    public static TimelineHistoryFile of(String name, byte[] content) {
-        return new TimelineHistoryFile(name, content.clone());
     }
 
     /** Returns the file's name, for example {@code 00000002.history}. */

@@ -156,7 +156,8 @@ final class SecretsStayInTheirFilesTest {
                 new SecureRandom(),
                 Map.of(),
                 EventLog::silent,
-                Clock.systemUTC());
+                Clock.systemUTC(),
+                () -> null);
         ConfiguredKeys keys = new ConfiguredKeys(
                 configuration.keys(), Map.of(), new SecureRandom(), Schedulers.boundedElastic(), servers);
         if (configuration.keys().providers().containsKey("box")) {

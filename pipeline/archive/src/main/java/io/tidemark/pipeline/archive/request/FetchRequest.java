@@ -18,11 +18,6 @@ public record FetchRequest(WalFileName file, Path destination, RecoveryRules rul
         this(file, destination, new RecoveryRules(through, null, branch), BranchPoints.none());
     }
 
-    /** Makes a request for a server that has not chosen a branch. It gets the content that was archived first. */
-    public FetchRequest(WalFileName file, Path destination, @Nullable WalSegmentName through) {
-        this(file, destination, through, ChosenBranch.none());
-    }
-
     /** Returns the request of the same server for another segment. */
     public FetchRequest forSegment(WalSegmentName segment, Path otherDestination) {
         return new FetchRequest(new WalFileName.Segment(segment), otherDestination, rules, branchPoints);

@@ -69,11 +69,7 @@ public record BackupParts(
      * @param note what that person has written about it, for the manifest; empty for nothing
      * @param settings Tidemark's own, for the manifest
      */
-    public record Claim(String id, @Nullable String slot, Rivals rivals, String note, SavedSettings settings) {
-        public Claim(String id, @Nullable String slot, Rivals rivals) {
-            this(id, slot, rivals, "", SavedSettings.NONE);
-        }
-    }
+    public record Claim(String id, @Nullable String slot, Rivals rivals, String note, SavedSettings settings) {}
 
     /** Returns the same parts for a full backup. */
     public BackupParts forFull() {

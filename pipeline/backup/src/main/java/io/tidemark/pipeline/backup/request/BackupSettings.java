@@ -68,12 +68,6 @@ public record BackupSettings(
                 Exclusions.NONE);
     }
 
-    /** Settings that upload one pack at a time. */
-    public BackupSettings(
-            int level, int chunksInFlight, long packBytes, int sortBytes, Path spillDirectory, String tool) {
-        this(level, chunksInFlight, packBytes, 1, sortBytes, spillDirectory, tool);
-    }
-
     /**
      * Returns settings that fit into a memory budget. In sixteenths of it, the packs get eight, the chunks three, sorting one, and the index of
      * the earlier backup one. The other three are for the parts of uploads.

@@ -56,10 +56,6 @@ public final class DirectoryBackup {
     private final Node node;
     private final List<Path> listed;
 
-    public DirectoryBackup(BackupParts parts, Node node) {
-        this(parts, node, List.of());
-    }
-
     /** @param listed further files and directories that the user wants in the backup */
     public DirectoryBackup(BackupParts parts, Node node, List<Path> listed) {
         this.listed = List.copyOf(listed);

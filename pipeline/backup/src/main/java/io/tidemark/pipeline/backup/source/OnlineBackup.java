@@ -100,11 +100,7 @@ public final class OnlineBackup {
             Node node,
             @Nullable Path dataDirectory,
             @Nullable Path keyFiles,
-            List<Path> listed) {
-        public Site(Node node, @Nullable Path dataDirectory, @Nullable Path keyFiles) {
-            this(node, dataDirectory, keyFiles, List.of());
-        }
-    }
+            List<Path> listed) {}
 
     private final BackupParts parts;
     private final Function<OnlineServer, Site> site;

@@ -16,6 +16,7 @@ import io.tidemark.pipeline.base.event.EventLog;
 import io.tidemark.pipeline.base.failure.Busy;
 import io.tidemark.pipeline.repository.catalog.expiry.Intent;
 import io.tidemark.pipeline.repository.catalog.expiry.UnfinishedBackups;
+import io.tidemark.pipeline.repository.catalog.heads.SavedSettings;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.repository.catalog.layout.Node;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
@@ -42,7 +43,7 @@ import reactor.core.scheduler.Schedulers;
 final class BackupRaceTest {
     private static final Instant NIGHT = Instant.parse("2026-12-24T02:30:00Z");
     private static final BackupSettings SETTINGS =
-            new BackupSettings(1, 2, 1 << 20, 1 << 20, Path.of("/none"), "tidemark test");
+            new BackupSettings(1, 2, 1 << 20, 1, 1 << 20, Path.of("/none"), "tidemark test");
 
     private final Scheduler cpu = Schedulers.newParallel("test-cpu", 1);
     private final Shelf shelf = new Shelf("local", new MemoryStore(), cpu);
@@ -72,7 +73,12 @@ final class BackupRaceTest {
                 SETTINGS,
                 clock,
                 cpu,
-                new BackupRace(target.objects(), Shelf.SYSTEM, own, new Claim("lock-of-" + host, null, rivals), clock));
+                new BackupRace(
+                        target.objects(),
+                        Shelf.SYSTEM,
+                        own,
+                        new Claim("lock-of-" + host, null, rivals, "", SavedSettings.NONE),
+                        clock));
     }
 
     private static void keep(Intents backup) {
@@ -113,7 +119,7 @@ final class BackupRaceTest {
                 shelf.objects(),
                 Shelf.SYSTEM,
                 BackupLabel.of(NIGHT, label),
-                new Claim("lock-of-" + host, null, Rivals.RESPECTED),
+                new Claim("lock-of-" + host, null, Rivals.RESPECTED, "", SavedSettings.NONE),
                 Clock.fixed(NIGHT, ZoneOffset.UTC));
     }
 

@@ -70,7 +70,7 @@ class PackingTest {
         try (Spill spill = new Spill(directory, new Random(1));
                 Packing packing = new Packing(
                         new BackupLabel("20261224T023000Z-50d1c6"),
-                        new BackupSettings(1, 2, 1 << 20, 1 << 20, directory, "test"),
+                        new BackupSettings(1, 2, 1 << 20, 1, 1 << 20, directory, "test"),
                         Clock.systemUTC(),
                         UnpooledByteBufAllocator.DEFAULT,
                         new EntrySort(spill, 1 << 20),

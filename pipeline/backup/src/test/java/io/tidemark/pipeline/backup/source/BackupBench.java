@@ -19,6 +19,7 @@ import io.tidemark.pipeline.keys.provider.FileKeyProvider;
 import io.tidemark.pipeline.keys.tde.PrincipalKeys;
 import io.tidemark.pipeline.postgres.BaseBackupCommand.CheckpointMode;
 import io.tidemark.pipeline.postgres.wal.MadeWal;
+import io.tidemark.pipeline.repository.catalog.heads.SavedSettings;
 import io.tidemark.pipeline.repository.catalog.layout.Node;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.repository.catalog.manifest.BackupKind;
@@ -79,7 +80,7 @@ public final class BackupBench implements AutoCloseable {
         this.scratch = scratch;
         this.cluster = FakeCluster.at(scratch.resolve("data"), SEED);
         // Packs and sort runs are small, so that small clusters have several.
-        this.settings = new BackupSettings(3, 4, 512 << 10, 2_000, scratch, "tidemark test");
+        this.settings = new BackupSettings(3, 4, 512 << 10, 1, 2_000, scratch, "tidemark test");
     }
 
     public Scheduler cpu() {
@@ -113,14 +114,17 @@ public final class BackupBench implements AutoCloseable {
 
     private DirectoryBackup backup(List<BackupTarget> to, Shelf first) {
         return new DirectoryBackup(
-                parts(to, first, Clock.fixed(NOW, ZoneOffset.UTC), EventLog.silent()), new Node("db1-0a1b2c"));
+                parts(to, first, Clock.fixed(NOW, ZoneOffset.UTC), EventLog.silent()),
+                new Node("db1-0a1b2c"),
+                List.of());
     }
 
     private BackupParts parts(List<BackupTarget> to, Shelf first, Clock clock, EventLog log) {
         TdeAccess tde = new TdeAccess(
                 directory -> new PrincipalKeys(provider -> new FileKeyProvider(provider.name(), keyRing, files)),
                 TdeSettings.InternalKeys.KEPT);
-        BackupParts.Claim claim = new BackupParts.Claim("bench", null, BackupParts.Rivals.RESPECTED);
+        BackupParts.Claim claim =
+                new BackupParts.Claim("bench", null, BackupParts.Rivals.RESPECTED, "", SavedSettings.NONE);
         return new BackupParts(
                 to,
                 wanted,
@@ -144,7 +148,7 @@ public final class BackupBench implements AutoCloseable {
     OnlineBackup online(ServerSession served, Clock clock) {
         return new OnlineBackup(
                 parts(targets, shelves.get(0), clock, events),
-                server -> new OnlineBackup.Site(new Node("db1-0a1b2c"), dataDirectory, null),
+                server -> new OnlineBackup.Site(new Node("db1-0a1b2c"), dataDirectory, null, List.of()),
                 Mono.just(served),
                 new OnlineBackup.Request(CheckpointMode.FAST, null, Duration.ofSeconds(60), said, reading, changes));
     }

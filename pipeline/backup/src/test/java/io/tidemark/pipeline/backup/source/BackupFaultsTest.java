@@ -131,7 +131,7 @@ final class BackupFaultsTest {
     @Test
     void noRoomForSorting_endsTheBackupWithoutManifest() {
         Shelf shelf = bench.shelf();
-        bench.settings = new BackupSettings(3, 4, 512 << 10, 2_000, bench.scratch("nowhere"), "tidemark test");
+        bench.settings = new BackupSettings(3, 4, 512 << 10, 1, 2_000, bench.scratch("nowhere"), "tidemark test");
 
         assertThatThrownBy(() -> bench.run()).isInstanceOf(StoreFailed.class).hasMessageContaining("sorting");
 

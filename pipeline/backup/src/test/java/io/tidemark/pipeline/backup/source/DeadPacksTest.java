@@ -35,7 +35,7 @@ final class DeadPacksTest {
         Random random = new Random(BackupBench.SEED);
         try (BackupBench bench = new BackupBench(scratch)) {
             Shelf shelf = bench.shelf();
-            bench.settings = new BackupSettings(1, 4, 4 << 20, 1 << 20, scratch, "tidemark test");
+            bench.settings = new BackupSettings(1, 4, 4 << 20, 1, 1 << 20, scratch, "tidemark test");
             Files.delete(bench.cluster.path("base/5/16432"));
             List<String> changing = new ArrayList<>();
             for (int table = 0; table < 12; table++) {

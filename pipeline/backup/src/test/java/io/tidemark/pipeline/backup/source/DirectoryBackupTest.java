@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdInputStream;
+import com.google.gson.JsonElement;
 import io.tidemark.crypto.keyset.PageDigests;
 import io.tidemark.crypto.seal.SealGeometry;
 import io.tidemark.pipeline.backup.request.BackupPlan;
@@ -11,6 +12,8 @@ import io.tidemark.pipeline.backup.request.BackupResult;
 import io.tidemark.pipeline.backup.request.BackupSettings;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
+import io.tidemark.pipeline.repository.catalog.manifest.FrameStart;
 import io.tidemark.pipeline.repository.catalog.manifest.Layout;
 import io.tidemark.pipeline.repository.catalog.manifest.LayoutChunk;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestFrames;
@@ -245,9 +248,10 @@ final class DirectoryBackupTest {
 
         BackupLabel label = label(result);
         assertThat(shelf.file(label, "base/5/16432").checksums())
-                .isEqualTo(PageChecksums.bad(List.of(new PageSpan(7, 1), new PageSpan(130, 2))));
+                .isEqualTo(new PageChecksums(
+                        PageChecksums.State.FAILED, List.of(new PageSpan(7, 1), new PageSpan(130, 2)), List.of()));
         assertThat(shelf.file(label, "base/5/16432.1").checksums())
-                .isEqualTo(PageChecksums.bad(List.of(new PageSpan(131_074, 1))));
+                .isEqualTo(new PageChecksums(PageChecksums.State.FAILED, List.of(new PageSpan(131_074, 1)), List.of()));
         assertThat(shelf.file(label, "base/1/1259").checksums()).isEqualTo(PageChecksums.VERIFIED);
         assertThat(shelf.file(label, "PG_VERSION").checksums()).isEqualTo(PageChecksums.NONE);
         assertThat(result.footer().badBlocks()).isEqualTo(4);
@@ -273,7 +277,7 @@ final class DirectoryBackupTest {
         for (String name : List.of("base/5/1", "base/5/2", "base/5/3")) {
             assertThat(shelf.file(label, name).checksums())
                     .as(name)
-                    .isEqualTo(PageChecksums.bad(List.of(new PageSpan(1, 1))));
+                    .isEqualTo(new PageChecksums(PageChecksums.State.FAILED, List.of(new PageSpan(1, 1)), List.of()));
         }
     }
 
@@ -303,12 +307,19 @@ final class DirectoryBackupTest {
         for (int i = 0; i < 9_000; i++) {
             bench.cluster.write("d/a-file-with-a-name-of-some-length-" + i, new byte[0]);
         }
-        bench.settings = new BackupSettings(3, 4, 8 << 20, 8 << 20, bench.scratch(""), "tidemark test");
+        bench.settings = new BackupSettings(3, 4, 8 << 20, 1, 8 << 20, bench.scratch(""), "tidemark test");
 
         BackupLabel label = label(bench.run());
 
         Facts facts = shelf.manifestFacts(label);
-        ManifestFrames frames = ManifestFrames.read(facts.json().get("frames"));
+        ManifestFrames frames = new ManifestFrames(facts.json().getAsJsonArray("frames").asList().stream()
+                .map(JsonElement::getAsJsonArray)
+                .map(row -> new FrameStart(
+                        row.get(0).getAsLong(),
+                        row.get(1).isJsonNull()
+                                ? null
+                                : FilePath.parse(row.get(1).getAsString())))
+                .toList());
         assertThat(facts.text("label")).hasValue(label.value());
         assertThat(facts.text("stop")).hasValue("0/11000A0");
         assertThat(facts.whole("badBlocks")).hasValue(0);

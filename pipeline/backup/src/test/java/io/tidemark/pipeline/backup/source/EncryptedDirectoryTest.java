@@ -151,7 +151,8 @@ final class EncryptedDirectoryTest {
         StoredFile file = shelf.file(label, SEQUENCE);
         assertThat(EncryptedCluster.layout(shelf, label, file).zeros())
                 .containsExactly(new PageSpan(1, 2), new PageSpan(4, 3));
-        assertThat(file.checksums()).isEqualTo(PageChecksums.bad(List.of(new PageSpan(6, 1))));
+        assertThat(file.checksums())
+                .isEqualTo(new PageChecksums(PageChecksums.State.FAILED, List.of(new PageSpan(6, 1)), List.of()));
         assertThat(EncryptedCluster.closedAgain(shelf, label, file)).isEqualTo(pages);
     }
 
@@ -178,7 +179,8 @@ final class EncryptedDirectoryTest {
         BackupResult result = bench.run();
 
         StoredFile file = shelf.file(result.header().label(), name);
-        assertThat(file.checksums()).isEqualTo(PageChecksums.bad(List.of(new PageSpan(1, 1))));
+        assertThat(file.checksums())
+                .isEqualTo(new PageChecksums(PageChecksums.State.FAILED, List.of(new PageSpan(1, 1)), List.of()));
         assertThat(EncryptedCluster.closedAgain(shelf, result.header().label(), file))
                 .isEqualTo(Files.readAllBytes(bench.cluster.path(name)));
     }
@@ -283,7 +285,8 @@ final class EncryptedDirectoryTest {
 
         StoredFile file = shelf.file(result.header().label(), SEQUENCE);
         assertThat(file.state()).isEqualTo(FileState.AS_FOUND);
-        assertThat(file.checksums()).isEqualTo(PageChecksums.bad(List.of(new PageSpan(0, 3))));
+        assertThat(file.checksums())
+                .isEqualTo(new PageChecksums(PageChecksums.State.FAILED, List.of(new PageSpan(0, 3)), List.of()));
         assertThat(shelf.content(result.header().label(), file)).isEqualTo(noise);
         assertThat(result.footer().badBlocks()).isEqualTo(3);
     }
@@ -300,7 +303,8 @@ final class EncryptedDirectoryTest {
         BackupResult result = bench.run();
 
         StoredFile file = shelf.file(result.header().label(), SEQUENCE);
-        assertThat(file.checksums()).isEqualTo(PageChecksums.bad(List.of(new PageSpan(0, 128))));
+        assertThat(file.checksums())
+                .isEqualTo(new PageChecksums(PageChecksums.State.FAILED, List.of(new PageSpan(0, 128)), List.of()));
         assertThat(shelf.content(result.header().label(), file)).isEqualTo(pages);
     }
 
@@ -335,9 +339,9 @@ final class EncryptedDirectoryTest {
 
         assertThat(shelf.file(label, "base/5/30000").state()).isEqualTo(FileState.PLAIN);
         assertThat(shelf.file(label, "base/5/30000").checksums())
-                .isEqualTo(PageChecksums.bad(List.of(new PageSpan(0, 128))));
+                .isEqualTo(new PageChecksums(PageChecksums.State.FAILED, List.of(new PageSpan(0, 128)), List.of()));
         assertThat(shelf.file(label, "base/5/30001").checksums())
-                .isEqualTo(PageChecksums.bad(List.of(new PageSpan(0, 1))));
+                .isEqualTo(new PageChecksums(PageChecksums.State.FAILED, List.of(new PageSpan(0, 1)), List.of()));
     }
 
     @Test
@@ -414,11 +418,12 @@ final class EncryptedDirectoryTest {
         BackupResult result = bench.run();
 
         BackupLabel label = result.header().label();
-        assertThat(shelf.file(label, SEQUENCE).checksums()).isEqualTo(PageChecksums.bad(List.of(new PageSpan(2, 1))));
+        assertThat(shelf.file(label, SEQUENCE).checksums())
+                .isEqualTo(new PageChecksums(PageChecksums.State.FAILED, List.of(new PageSpan(2, 1)), List.of()));
         assertThat(shelf.file(label, "base/1/1259").checksums())
-                .isEqualTo(PageChecksums.bad(List.of(new PageSpan(1, 1))));
+                .isEqualTo(new PageChecksums(PageChecksums.State.FAILED, List.of(new PageSpan(1, 1)), List.of()));
         assertThat(shelf.file(label, "base/5/16432").checksums())
-                .isEqualTo(PageChecksums.bad(List.of(new PageSpan(0, 2))));
+                .isEqualTo(new PageChecksums(PageChecksums.State.FAILED, List.of(new PageSpan(0, 2)), List.of()));
         assertThat(result.footer().badBlocks()).isEqualTo(4);
     }
 

@@ -581,7 +581,7 @@ final class EncryptedServerTest {
         BackupResult result = run();
 
         assertThat(shelf.file(result.header().label(), "base/5/20000").checksums())
-                .isEqualTo(PageChecksums.bad(List.of(new PageSpan(0, 1))));
+                .isEqualTo(new PageChecksums(PageChecksums.State.FAILED, List.of(new PageSpan(0, 1)), List.of()));
     }
 
     @Test

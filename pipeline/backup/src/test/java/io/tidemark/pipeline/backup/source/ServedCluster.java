@@ -175,7 +175,7 @@ public final class ServedCluster implements ServerSession {
 
     @Override
     public Mono<TimelineHistoryFile> history(TimelineId asked) {
-        return Mono.just(TimelineHistoryFile.of(asked + ".history", history.getBytes(StandardCharsets.UTF_8)));
+        return Mono.just(new TimelineHistoryFile(asked + ".history", history.getBytes(StandardCharsets.UTF_8)));
     }
 
     @Override

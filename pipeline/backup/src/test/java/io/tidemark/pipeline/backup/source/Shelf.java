@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.backup.source;
 
+import static java.util.Objects.requireNonNull;
+
 import com.github.luben.zstd.Zstd;
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.keyset.PageDigests;
@@ -137,7 +139,7 @@ public final class Shelf implements AutoCloseable {
     }
 
     public Layout layout(Map<Integer, Pack> packs, StoredFile file) {
-        return LayoutLine.read(chunk(packs, file.layoutReference().orElseThrow()));
+        return LayoutLine.read(chunk(packs, requireNonNull(file.layout())));
     }
 
     private byte[] chunk(Map<Integer, Pack> packs, ChunkReference reference) {

@@ -16,10 +16,6 @@ public final class DeadlinePassed extends TidemarkException {
         super(message, hint, null);
     }
 
-    public DeadlinePassed(String message, String hint, @Nullable Throwable cause) {
-        super(message, hint, cause);
-    }
-
     @Override
     public FailureKind kind() {
         return FailureKind.DEADLINE;

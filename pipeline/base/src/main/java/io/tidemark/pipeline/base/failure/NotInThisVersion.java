@@ -8,10 +8,6 @@ public final class NotInThisVersion extends TidemarkException {
         super(message, null, null);
     }
 
-    public NotInThisVersion(String message, @Nullable Throwable cause) {
-        super(message, null, cause);
-    }
-
     public NotInThisVersion(String message, String hint) {
         super(message, hint, null);
     }

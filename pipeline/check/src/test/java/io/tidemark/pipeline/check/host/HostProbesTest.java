@@ -81,7 +81,8 @@ final class HostProbesTest {
                                 new SecureRandom(),
                                 Map.of(),
                                 EventLog::silent,
-                                Clock.systemUTC())),
+                                Clock.systemUTC(),
+                                () -> null)),
                 Clock.systemUTC()));
     }
 

@@ -34,7 +34,8 @@ final class KeyEndTest {
             new SecureRandom(),
             Map.of(),
             EventLog::silent,
-            Clock.systemUTC());
+            Clock.systemUTC(),
+            () -> null);
 
     @AfterEach
     void close() {

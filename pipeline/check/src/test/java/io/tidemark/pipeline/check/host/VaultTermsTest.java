@@ -58,11 +58,14 @@ final class VaultTermsTest {
                 token.path(),
                 null,
                 TestAuthority.pem(directory.resolve("ca.pem"), authority.certificate()),
-                PATIENCE);
+                PATIENCE,
+                null,
+                List.of());
         VaultKeyProvider provider = new VaultKeyProvider(
                 "safe",
                 place,
                 loops::connecting,
+                () -> null,
                 Schedulers.boundedElastic(),
                 Schedulers.parallel(),
                 new SecureRandom());

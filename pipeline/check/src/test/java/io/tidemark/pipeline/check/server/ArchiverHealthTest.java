@@ -9,12 +9,15 @@ import io.tidemark.pipeline.check.health.Observation;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.postgres.ArchiverState;
+import io.tidemark.pipeline.postgres.WalProtection;
+import io.tidemark.pipeline.postgres.pgwal.ArchiverProcess;
 import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
 import io.tidemark.pipeline.runtime.cluster.FirstBackup;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** The probe judges by the files that wait, not by the time of the last archived one. */
@@ -28,8 +31,20 @@ final class ArchiverHealthTest {
 
     private static Finding judged(ArchiverState archiver, long files, Duration age, long freeBytes) {
         WaitingWal waiting = new WaitingWal(files, files * SEGMENT, files == 0 ? null : NOW.minus(age));
-        return judged(
-                new Observation.Wal(new WalDirectory(waiting, freeBytes, freeBytes, null), waiting, archiver, null));
+        return judged(new Observation.Wal(
+                new WalDirectory(
+                        waiting,
+                        freeBytes,
+                        freeBytes,
+                        null,
+                        ArchiverProcess.UNKNOWN,
+                        Map.of(),
+                        null,
+                        null,
+                        WalProtection.UNKNOWN),
+                waiting,
+                archiver,
+                null));
     }
 
     private static Finding judged(Observation.Wal wal) {

@@ -12,8 +12,8 @@ import io.tidemark.pipeline.check.Probing;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.keys.FileIdentity;
-import io.tidemark.pipeline.keys.GenerationMemory;
 import io.tidemark.pipeline.keys.KeysetAccess;
+import io.tidemark.pipeline.keys.NoMemory;
 import io.tidemark.pipeline.keys.RootExpectation;
 import io.tidemark.pipeline.keys.TestKey;
 import io.tidemark.pipeline.maintenance.init.RepositoryFixture;
@@ -48,7 +48,7 @@ final class KeysetProbeTest {
         KeysetAccess wrong = new KeysetAccess(
                 List.of(new FileIdentity(new TestKey("box", 2))),
                 RootExpectation.exactly(fixture.root),
-                GenerationMemory.none(),
+                NoMemory.ofGenerations(),
                 EventLog.silent());
 
         assertThat(findings(fixture.root, wrong, Checked.of(fixture)))

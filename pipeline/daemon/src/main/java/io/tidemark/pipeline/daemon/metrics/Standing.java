@@ -49,11 +49,6 @@ public record Standing(
         expiries = List.copyOf(expiries);
     }
 
-    /** For the service. */
-    public Standing(Instant at, Instant started, long memoryBytes, List<Cluster> clusters, List<Expiry> expiries) {
-        this(at, started, memoryBytes, clusters, expiries, HostMetrics.Range.EVERYTHING, null);
-    }
-
     /**
      * One cluster.
      *
@@ -148,7 +143,6 @@ public record Standing(
             long writtenBytes,
             @Nullable Double bytesPerSecond,
             @Nullable FillingStatus filling) {
-
         /**
          * Returns how long the disk would last if nothing were archived any more. Empty if the server writes nothing, or this
          * is not known.
@@ -260,19 +254,7 @@ public record Standing(
             long taken,
             long failures,
             @Nullable Fault lastFailure,
-            @Nullable Instant waitingSince) {
-
-        /** For a schedule that waits for nobody. */
-        public Schedule(
-                @Nullable Instant next,
-                @Nullable Instant since,
-                @Nullable Instant lastTaken,
-                long taken,
-                long failures,
-                @Nullable Fault lastFailure) {
-            this(next, since, lastTaken, taken, failures, lastFailure, null);
-        }
-    }
+            @Nullable Instant waitingSince) {}
 
     /**
      * A scheduled job that is not a backup.

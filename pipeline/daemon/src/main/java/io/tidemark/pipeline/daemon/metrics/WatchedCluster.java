@@ -47,19 +47,6 @@ public record WatchedCluster(
         places = List.copyOf(places);
     }
 
-    /** Makes a cluster that has only repositories. */
-    public WatchedCluster(String name, List<Place> places) {
-        this(
-                new ClusterSettings(name, null, null, null, null),
-                Optional::empty,
-                () -> Instant.MIN,
-                Mono.empty(),
-                Mono.empty(),
-                any -> Mono.empty(),
-                places,
-                () -> FirstBackup.State.DUE);
-    }
-
     String name() {
         return settings.name();
     }

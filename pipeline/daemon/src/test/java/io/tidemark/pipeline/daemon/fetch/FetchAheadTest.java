@@ -13,6 +13,7 @@ import io.tidemark.pipeline.archive.StandInServer;
 import io.tidemark.pipeline.archive.request.FetchRequest;
 import io.tidemark.pipeline.base.failure.Busy;
 import io.tidemark.pipeline.postgres.wal.WalFileName;
+import io.tidemark.pipeline.repository.catalog.segments.ChosenBranch;
 import io.tidemark.pipeline.runtime.MemoryBudget;
 import io.tidemark.pipeline.runtime.MemoryBudget.Lease;
 import io.tidemark.sinks.ForwardingStore;
@@ -345,7 +346,8 @@ final class FetchAheadTest {
     }
 
     private static FetchRequest request(String file) {
-        return new FetchRequest(WalFileName.parse(file).orElseThrow(), Path.of("pg_wal", "RECOVERYXLOG"), null);
+        return new FetchRequest(
+                WalFileName.parse(file).orElseThrow(), Path.of("pg_wal", "RECOVERYXLOG"), null, ChosenBranch.none());
     }
 
     private Mono<Answer> fetch(String file) {

@@ -48,12 +48,12 @@ final class CountedArchivingTest {
         bench.events.forEach(counting::report);
         WatchedCluster.Place a = place("a", Requirement.REQUIRED);
         WatchedCluster.Place b = place("b", Requirement.OPTIONAL);
-        metrics.watch(List.of(new WatchedCluster("main", List.of(a, b))), Flux.empty());
+        metrics.watch(List.of(Standings.watched("main", List.of(a, b))), Flux.empty());
         return metrics.now().clusters().get(0);
     }
 
     private static WatchedCluster.Place place(String name, Requirement requirement) {
-        return new WatchedCluster.Place(new ConfiguredRepository(name, requirement, Mono.never()), null);
+        return new WatchedCluster.Place(new ConfiguredRepository(name, requirement, name, Mono.never()), null);
     }
 
     @Test

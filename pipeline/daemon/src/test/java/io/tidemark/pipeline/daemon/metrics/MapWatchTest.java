@@ -71,12 +71,12 @@ final class MapWatchTest {
 
     private MapWatch watch(@Nullable Path directory) {
         ConfiguredRepository repository =
-                new ConfiguredRepository("nas", Requirement.REQUIRED, Mono.fromCallable(() -> {
+                new ConfiguredRepository("nas", Requirement.REQUIRED, "nas", Mono.fromCallable(() -> {
                     opened.incrementAndGet();
                     return archive.repository();
                 }));
         return new MapWatch(
-                List.of(new WatchedCluster("shop", List.of(new Place(repository, directory)))),
+                List.of(Standings.watched("shop", List.of(new Place(repository, directory)))),
                 clock,
                 Schedulers.immediate());
     }
@@ -119,9 +119,10 @@ final class MapWatchTest {
     @Test
     void firstLook_waitsForNothing() {
         MapWatch watch = new MapWatch(
-                List.of(new WatchedCluster(
+                List.of(Standings.watched(
                         "shop",
-                        List.of(new Place(new ConfiguredRepository("nas", Requirement.REQUIRED, Mono.never()), null)))),
+                        List.of(new Place(
+                                new ConfiguredRepository("nas", Requirement.REQUIRED, "nas", Mono.never()), null)))),
                 clock,
                 Schedulers.immediate());
 
@@ -208,6 +209,8 @@ final class MapWatchTest {
                         null,
                         null,
                         FirstBackup.State.DUE)),
-                List.of());
+                List.of(),
+                HostMetrics.Range.EVERYTHING,
+                null);
     }
 }

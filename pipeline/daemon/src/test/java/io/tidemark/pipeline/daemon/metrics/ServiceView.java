@@ -95,6 +95,8 @@ public record ServiceView(Standing standing, String metrics, String page) {
                         one.unstored(),
                         one.sheet(),
                         FirstBackup.State.DUE)),
-                List.of(Standing.Expiry.certificate("authority", "kms", all.at().plus(certificate))));
+                List.of(Standing.Expiry.certificate("authority", "kms", all.at().plus(certificate))),
+                HostMetrics.Range.EVERYTHING,
+                null);
     }
 }

@@ -72,7 +72,8 @@ final class StandingTest {
                 null,
                 null,
                 FirstBackup.State.DUE);
-        Standing both = new Standing(Standings.NOW, Standings.NOW, 0, List.of(one, other), List.of());
+        Standing both = new Standing(
+                Standings.NOW, Standings.NOW, 0, List.of(one, other), List.of(), HostMetrics.Range.EVERYTHING, null);
 
         assertThat(List.of(String.join("\n", both.text()), Json.of(both.json())))
                 .allSatisfy(said -> assertThat(said)

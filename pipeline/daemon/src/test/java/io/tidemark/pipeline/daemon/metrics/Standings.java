@@ -21,6 +21,8 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import reactor.core.publisher.Mono;
 
 /** Examples of a {@link Standing}. */
 final class Standings {
@@ -50,7 +52,8 @@ final class Standings {
             NOW.minusSeconds(82_800),
             3,
             1,
-            new Standing.Fault(NOW.minusSeconds(600), "store", "the bucket does not answer"));
+            new Standing.Fault(NOW.minusSeconds(600), "store", "the bucket does not answer"),
+            null);
 
     /** Returns an example in which every figure is known. */
     static Standing whole() {
@@ -79,7 +82,7 @@ final class Standings {
                 List.of(new Standing.Job(
                         "rehearse",
                         "rehearsal",
-                        new Standing.Schedule(NOW.plusSeconds(7200), null, NOW.minusSeconds(79_200), 2, 0, null),
+                        new Standing.Schedule(NOW.plusSeconds(7200), null, NOW.minusSeconds(79_200), 2, 0, null, null),
                         NOW.minusSeconds(165_600))),
                 repositories,
                 Standing.Receiver.STREAMING,
@@ -92,7 +95,9 @@ final class Standings {
                 NOW.minusSeconds(7200),
                 150 << 20,
                 List.of(cluster),
-                List.of(Standing.Expiry.certificate("client certificate", "vault1", NOW.plusSeconds(86_400))));
+                List.of(Standing.Expiry.certificate("client certificate", "vault1", NOW.plusSeconds(86_400))),
+                HostMetrics.Range.EVERYTHING,
+                null);
     }
 
     static Standing.Repository repository(String name, Requirement requirement, String problem, long freeBytes) {
@@ -133,5 +138,18 @@ final class Standings {
                 problem == null ? 0 : 4,
                 freeBytes,
                 new Standing.Listed(NOW.minusSeconds(120), NOW.minusSeconds(120), /* hasChanged= */ false));
+    }
+
+    /** Makes a cluster that has only repositories. */
+    static WatchedCluster watched(String name, List<WatchedCluster.Place> places) {
+        return new WatchedCluster(
+                new ClusterSettings(name, null, null, null, null),
+                Optional::empty,
+                () -> Instant.MIN,
+                Mono.empty(),
+                Mono.empty(),
+                any -> Mono.empty(),
+                places,
+                () -> FirstBackup.State.DUE);
     }
 }

@@ -3,6 +3,8 @@ package io.tidemark.pipeline.daemon.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.pipeline.postgres.WalProtection;
+import io.tidemark.pipeline.postgres.pgwal.ArchiverProcess;
 import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
 import java.io.IOException;
@@ -10,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -71,9 +74,27 @@ final class WalDirectoryTest {
         for (int second = 0; second <= 60; second += 5) {
             figures.add(
                     Standings.NOW.plusSeconds(second),
-                    new WalDirectory(WaitingWal.NONE, 6000 << 10, 1 << 30, new Lsn((16L + second) << 10)));
+                    new WalDirectory(
+                            WaitingWal.NONE,
+                            6000 << 10,
+                            1 << 30,
+                            new Lsn((16L + second) << 10),
+                            ArchiverProcess.UNKNOWN,
+                            Map.of(),
+                            null,
+                            null,
+                            WalProtection.UNKNOWN));
         }
-        WalDirectory last = new WalDirectory(WaitingWal.NONE, 6000 << 10, 1 << 30, null);
+        WalDirectory last = new WalDirectory(
+                WaitingWal.NONE,
+                6000 << 10,
+                1 << 30,
+                null,
+                ArchiverProcess.UNKNOWN,
+                Map.of(),
+                null,
+                null,
+                WalProtection.UNKNOWN);
 
         Standing.Wal wal = figures.standing(new Survey.Answer<>(last, Standings.NOW, null), null);
 

@@ -158,7 +158,7 @@ final class WatchedHost implements AutoCloseable {
 
     /** Begins to watch, and asks nothing yet. */
     WatchedHost watch(Standing.Expiry... expiries) {
-        metrics.tell(cluster -> new Standing.Schedule(NOW.plus(Duration.ofHours(22)), null, null, 0, 0, null));
+        metrics.tell(cluster -> new Standing.Schedule(NOW.plus(Duration.ofHours(22)), null, null, 0, 0, null, null));
         metrics.watch(
                 buckets.entrySet().stream()
                         .map(one -> watched(one.getKey(), one.getValue()))
@@ -180,7 +180,7 @@ final class WatchedHost implements AutoCloseable {
                 Mono.empty(),
                 any -> Mono.empty(),
                 List.of(new WatchedCluster.Place(
-                        new ConfiguredRepository("paris", Requirement.REQUIRED, opening), null)),
+                        new ConfiguredRepository("paris", Requirement.REQUIRED, "paris", opening), null)),
                 () -> FirstBackup.State.DUE);
     }
 

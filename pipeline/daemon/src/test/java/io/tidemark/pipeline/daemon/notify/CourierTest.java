@@ -9,6 +9,7 @@ import io.tidemark.pipeline.base.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.base.event.EventLog;
 import io.tidemark.pipeline.base.failure.StoreFailed;
 import io.tidemark.pipeline.base.hint.ClusterHints;
+import io.tidemark.pipeline.daemon.metrics.HostMetrics;
 import io.tidemark.pipeline.daemon.metrics.Standing;
 import io.tidemark.pipeline.postgres.WalProtection;
 import io.tidemark.pipeline.postgres.pgwal.ArchiverProcess;
@@ -53,7 +54,7 @@ final class CourierTest {
                     Path.of("/"))
             .configuration()
             .cluster(null);
-    private static final Standing.Schedule NOT_RUN = new Standing.Schedule(null, null, null, 0, 0, null);
+    private static final Standing.Schedule NOT_RUN = new Standing.Schedule(null, null, null, 0, 0, null, null);
 
     private final VirtualTimeScheduler time = VirtualTimeScheduler.create();
     private final Clock clock = new Clock() {
@@ -169,7 +170,9 @@ final class CourierTest {
                         null,
                         null,
                         FirstBackup.State.DUE)),
-                expiries);
+                expiries,
+                HostMetrics.Range.EVERYTHING,
+                null);
     }
 
     /** Lets time pass, and returns what the next round sends. */
@@ -185,8 +188,8 @@ final class CourierTest {
     }
 
     private void backupFails(String kind) {
-        schedule =
-                new Standing.Schedule(null, null, null, 0, 1, new Standing.Fault(clock.instant(), kind, "no answer"));
+        schedule = new Standing.Schedule(
+                null, null, null, 0, 1, new Standing.Fault(clock.instant(), kind, "no answer"), null);
     }
 
     @Test
@@ -296,12 +299,18 @@ final class CourierTest {
     void heartbeat_followsEachGoodBackupOnce_andNoFaultyOne() {
         AtomicInteger calls = new AtomicInteger();
         Heartbeat heartbeat = new Heartbeat(EventLog.silent());
-        schedule = new Standing.Schedule(null, null, clock.instant(), 1, 0, null);
+        schedule = new Standing.Schedule(null, null, clock.instant(), 1, 0, null, null);
         heartbeat.round(standing(), calls::incrementAndGet);
         heartbeat.round(standing(), calls::incrementAndGet);
         time.advanceTimeBy(Duration.ofDays(1));
         schedule = new Standing.Schedule(
-                null, null, clock.instant(), 2, 0, new Standing.Fault(clock.instant(), "integrity", "bad blocks"));
+                null,
+                null,
+                clock.instant(),
+                2,
+                0,
+                new Standing.Fault(clock.instant(), "integrity", "bad blocks"),
+                null);
         heartbeat.round(standing(), calls::incrementAndGet);
 
         assertThat(calls).hasValue(1);
@@ -313,16 +322,23 @@ final class CourierTest {
         Heartbeat heartbeat = new Heartbeat(EventLog.silent());
         Standing.Cluster sound = standing().clusters().get(0);
         schedule = new Standing.Schedule(
-                null, null, null, 0, 1, new Standing.Fault(clock.instant(), "postgres", "no connection"));
+                null, null, null, 0, 1, new Standing.Fault(clock.instant(), "postgres", "no connection"), null);
         Standing.Cluster withoutBackup = standing().clusters().get(0);
         schedule = NOT_RUN;
         damaged = 1;
         Standing.Cluster withAGap = standing().clusters().get(0);
         damaged = 0;
-        schedule = new Standing.Schedule(null, null, clock.instant(), 1, 0, null);
+        schedule = new Standing.Schedule(null, null, clock.instant(), 1, 0, null, null);
         Standing.Cluster backedUp = standing().clusters().get(0);
         Consumer<Standing.Cluster> beside = other -> heartbeat.round(
-                new Standing(clock.instant(), clock.instant(), 0, List.of(backedUp, other), List.of()),
+                new Standing(
+                        clock.instant(),
+                        clock.instant(),
+                        0,
+                        List.of(backedUp, other),
+                        List.of(),
+                        HostMetrics.Range.EVERYTHING,
+                        null),
                 calls::incrementAndGet);
 
         beside.accept(withoutBackup);

@@ -46,20 +46,10 @@ public final class VaultKeyProvider implements KeyProvider, KeyCreator, Principa
 
     /**
      * @param connecting gives a Netty bootstrap with event loops and without a name resolver
+     * @param proxy called for each request, and may block; returns null for none
      * @param files reads files, resolves names and checks certificates
      * @param timers measure the time limit. Their work does not block
      */
-    public VaultKeyProvider(
-            String name,
-            VaultPlace place,
-            Supplier<Bootstrap> connecting,
-            Scheduler files,
-            Scheduler timers,
-            SecureRandom random) {
-        this(name, place, connecting, () -> null, files, timers, random);
-    }
-
-    /** @param proxy called for each request, and may block; returns null for none */
     public VaultKeyProvider(
             String name,
             VaultPlace place,

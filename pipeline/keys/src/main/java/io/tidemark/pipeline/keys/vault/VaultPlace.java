@@ -32,16 +32,6 @@ public record VaultPlace(
     /** The time limit for a request, the same as in pg_tde. */
     private static final Duration DEADLINE = Duration.ofSeconds(10);
 
-    public VaultPlace(
-            URI address,
-            String mount,
-            Path tokenFile,
-            @Nullable String namespace,
-            @Nullable Path trust,
-            Duration deadline) {
-        this(address, mount, tokenFile, namespace, trust, deadline, null, List.of());
-    }
-
     public static VaultPlace of(VaultSettings settings) {
         return new VaultPlace(
                 settings.address(),

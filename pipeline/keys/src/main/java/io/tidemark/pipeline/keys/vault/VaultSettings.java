@@ -33,11 +33,6 @@ public record VaultSettings(
         @Nullable Path dataDirectory,
         List<URI> nodes)
         implements ServerSettings {
-    public VaultSettings(
-            String name, URI address, String mount, Path tokenFile, @Nullable String namespace, @Nullable Path trust) {
-        this(name, address, mount, tokenFile, namespace, trust, null, List.of());
-    }
-
     @Override
     public String place() {
         return "in Vault at " + address + ", mount " + mount;

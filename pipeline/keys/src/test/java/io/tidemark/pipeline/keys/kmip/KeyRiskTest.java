@@ -3,9 +3,11 @@ package io.tidemark.pipeline.keys.kmip;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.kmip.message.attribute.Attribute;
+import io.tidemark.kmip.message.attribute.AttributeName;
 import io.tidemark.kmip.message.attribute.Attributes;
 import io.tidemark.kmip.ttlv.Structure;
 import io.tidemark.kmip.ttlv.Tag;
+import io.tidemark.kmip.ttlv.TextString;
 import io.tidemark.kmip.ttlv.TtlvItem.BooleanItem;
 import io.tidemark.kmip.ttlv.TtlvItem.DateTime;
 import io.tidemark.kmip.ttlv.TtlvItem.Interval;
@@ -33,8 +35,8 @@ final class KeyRiskTest {
         assertThat(of(Attribute.of(new Interval(Tag.ROTATE_INTERVAL, 86_400)))).containsExactly(KeyRisk.ROTATES);
         assertThat(of(Attribute.of(new BooleanItem(Tag.ROTATE_AUTOMATIC, true))))
                 .containsExactly(KeyRisk.ROTATES);
-        assertThat(of(Attribute.custom("rotate-interval", "86400"))).containsExactly(KeyRisk.ROTATES);
-        assertThat(of(Attribute.custom("unsupported-2_1-attribute", "{\"RotateInterval\":86400}")))
+        assertThat(of(custom("rotate-interval", "86400"))).containsExactly(KeyRisk.ROTATES);
+        assertThat(of(custom("unsupported-2_1-attribute", "{\"RotateInterval\":86400}")))
                 .containsExactly(KeyRisk.ROTATES);
     }
 
@@ -42,9 +44,9 @@ final class KeyRiskTest {
     void attributesWithoutARotation_areIgnored() {
         assertThat(of(
                         Attribute.of(new Interval(Tag.ROTATE_INTERVAL, 0)),
-                        Attribute.custom("rotate-interval", "0"),
-                        Attribute.custom("rotate-generation", "1"),
-                        Attribute.custom("unsupported-2_1-attribute", "{\"RotateInterval\":0}"),
+                        custom("rotate-interval", "0"),
+                        custom("rotate-generation", "1"),
+                        custom("unsupported-2_1-attribute", "{\"RotateInterval\":0}"),
                         Attribute.name("x-rotate-interval")))
                 .isEmpty();
     }
@@ -79,5 +81,9 @@ final class KeyRiskTest {
                         Attribute.of(new BooleanItem(Tag.SENSITIVE, false)),
                         Attribute.of(new BooleanItem(Tag.EXTRACTABLE, true))))
                 .isEmpty();
+    }
+
+    private static Attribute custom(String name, String value) {
+        return new Attribute(new AttributeName("x", name), 0, TextString.of(Tag.ATTRIBUTE_VALUE, value));
     }
 }

@@ -50,7 +50,13 @@ final class KeysOfPgTdeTest {
         PrincipalKeyHeader header = recorded.walKeys().header().orElseThrow();
         try (Kms kms = new Kms(directory, Dialect.PYKMIP, loops);
                 KeyServers servers = new KeyServers(
-                        () -> loops, files, new SecureRandom(), Map.of(), EventLog::silent, Clock.systemUTC());
+                        () -> loops,
+                        files,
+                        new SecureRandom(),
+                        Map.of(),
+                        EventLog::silent,
+                        Clock.systemUTC(),
+                        () -> null);
                 SecretBytes principal = recorded.principalKey(header)) {
             kms.keys.keep(Kms.ALICE, header.info().name(), principal.copy(KeyAccess.insecure()));
             ProviderFile.Provider provider = provider(kms, header.info().provider());
@@ -90,7 +96,13 @@ final class KeysOfPgTdeTest {
                         loops,
                         ServerTls.good().protocols("TLSv1.2").ciphers(suite));
                 KeyServers servers = new KeyServers(
-                        () -> loops, files, new SecureRandom(), Map.of(), EventLog::silent, Clock.systemUTC())) {
+                        () -> loops,
+                        files,
+                        new SecureRandom(),
+                        Map.of(),
+                        EventLog::silent,
+                        Clock.systemUTC(),
+                        () -> null)) {
             kms.keys.keep(Kms.ALICE, "first", new byte[16]);
             KeyReference first = KeyReference.named("first");
             Function<ConfiguredKeys, KeyProvider> ofPgTde =

@@ -29,7 +29,8 @@ final class RepeatedExaminationTest {
             new SecureRandom(),
             Map.of(),
             EventLog::silent,
-            Clock.systemUTC());
+            Clock.systemUTC(),
+            () -> null);
     private Kms kms;
 
     @BeforeEach

@@ -115,12 +115,13 @@ final class VaultAnswersTest extends AnswerContract {
     }
 
     private VaultKeyProvider provider(String mount) {
-        VaultPlace place =
-                new VaultPlace(endpoint, mount, directory.resolve("token"), null, null, Duration.ofSeconds(20));
+        VaultPlace place = new VaultPlace(
+                endpoint, mount, directory.resolve("token"), null, null, Duration.ofSeconds(20), null, List.of());
         return new VaultKeyProvider(
                 "under-test",
                 place,
                 loops::connecting,
+                () -> null,
                 Schedulers.boundedElastic(),
                 Schedulers.parallel(),
                 new SecureRandom());

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import reactor.core.scheduler.Scheduler;
@@ -59,9 +60,16 @@ final class VaultBench implements AutoCloseable {
 
     VaultKeyProvider provider(Duration deadline, Scheduler files) {
         VaultPlace place = new VaultPlace(
-                URI.create("http://127.0.0.1:" + vault.port()), "secret", token.path(), "team-a/", null, deadline);
+                URI.create("http://127.0.0.1:" + vault.port()),
+                "secret",
+                token.path(),
+                "team-a/",
+                null,
+                deadline,
+                null,
+                List.of());
         return new VaultKeyProvider(
-                "under-test", place, loops::connecting, files, Schedulers.parallel(), new SecureRandom());
+                "under-test", place, loops::connecting, () -> null, files, Schedulers.parallel(), new SecureRandom());
     }
 
     KeysFailed failure(KeyReference reference, Reason reason) {

@@ -119,6 +119,7 @@ class VaultTlsTest {
                 "under-test",
                 place,
                 LOOPS::connecting,
+                () -> null,
                 Schedulers.boundedElastic(),
                 Schedulers.parallel(),
                 new SecureRandom());
@@ -157,7 +158,9 @@ class VaultTlsTest {
                 token.path(),
                 null,
                 trust(trusted),
-                Duration.ofSeconds(20));
+                Duration.ofSeconds(20),
+                null,
+                List.of());
         return new VaultKeyProvider(
                 "under-test",
                 place,
@@ -283,11 +286,19 @@ class VaultTlsTest {
         KeyFiles token = new KeyFiles(directory.resolve("token"));
         token.write("s.first");
         VaultPlace place = new VaultPlace(
-                URI.create("https://" + host + ":" + vault.port()), "secret", token.path(), null, trust, deadline);
+                URI.create("https://" + host + ":" + vault.port()),
+                "secret",
+                token.path(),
+                null,
+                trust,
+                deadline,
+                null,
+                List.of());
         return new VaultKeyProvider(
                 "under-test",
                 place,
                 LOOPS::connecting,
+                () -> null,
                 Schedulers.boundedElastic(),
                 Schedulers.parallel(),
                 new SecureRandom());

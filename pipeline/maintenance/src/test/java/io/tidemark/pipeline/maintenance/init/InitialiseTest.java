@@ -13,8 +13,8 @@ import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.keys.FileIdentity;
 import io.tidemark.pipeline.keys.GenerationMaker;
-import io.tidemark.pipeline.keys.GenerationMemory;
 import io.tidemark.pipeline.keys.KeysetAccess;
+import io.tidemark.pipeline.keys.NoMemory;
 import io.tidemark.pipeline.keys.RecipientChoice;
 import io.tidemark.pipeline.keys.RepositoryAccess;
 import io.tidemark.pipeline.keys.RootExpectation;
@@ -240,7 +240,7 @@ class InitialiseTest {
         KeysetAccess access = new KeysetAccess(
                 List.of(new FileIdentity(others)),
                 RootExpectation.notConfigured(),
-                GenerationMemory.none(),
+                NoMemory.ofGenerations(),
                 EventLog.silent());
         assertThatThrownBy(() -> initialise(maker(), access, null, InitAdmission.Mode.REFUSE)
                         .run(targets(List.of(first)), RecoveryKey.REQUIRED))
@@ -335,7 +335,7 @@ class InitialiseTest {
     }
 
     private KeysetAccess access(RootExpectation root) {
-        return new KeysetAccess(List.of(new FileIdentity(key)), root, GenerationMemory.none(), EventLog.silent());
+        return new KeysetAccess(List.of(new FileIdentity(key)), root, NoMemory.ofGenerations(), EventLog.silent());
     }
 
     private static List<InitTarget> targets(List<? extends ObjectStore> stores) {

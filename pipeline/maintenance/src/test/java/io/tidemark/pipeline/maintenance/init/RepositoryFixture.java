@@ -11,8 +11,8 @@ import io.tidemark.pipeline.base.config.Requirement;
 import io.tidemark.pipeline.base.event.EventLog;
 import io.tidemark.pipeline.keys.FileIdentity;
 import io.tidemark.pipeline.keys.GenerationMaker;
-import io.tidemark.pipeline.keys.GenerationMemory;
 import io.tidemark.pipeline.keys.KeysetAccess;
+import io.tidemark.pipeline.keys.NoMemory;
 import io.tidemark.pipeline.keys.RecipientChoice;
 import io.tidemark.pipeline.keys.RepositoryAccess;
 import io.tidemark.pipeline.keys.RootExpectation;
@@ -103,7 +103,7 @@ public final class RepositoryFixture {
     }
 
     public KeysetAccess access(RootExpectation expected) {
-        return new KeysetAccess(List.of(new FileIdentity(key)), expected, GenerationMemory.none(), EventLog.silent());
+        return new KeysetAccess(List.of(new FileIdentity(key)), expected, NoMemory.ofGenerations(), EventLog.silent());
     }
 
     public KeysetAccess access() {

@@ -15,10 +15,10 @@ import io.tidemark.pipeline.base.failure.StoreFailed;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.keys.FileIdentity;
 import io.tidemark.pipeline.keys.GenerationMaker;
-import io.tidemark.pipeline.keys.GenerationMemory;
 import io.tidemark.pipeline.keys.GenerationStore;
 import io.tidemark.pipeline.keys.Identity;
 import io.tidemark.pipeline.keys.KeysetAccess;
+import io.tidemark.pipeline.keys.NoMemory;
 import io.tidemark.pipeline.keys.OpenedKeyset;
 import io.tidemark.pipeline.keys.RecipientChoice;
 import io.tidemark.pipeline.keys.RepositoryAccess;
@@ -187,7 +187,7 @@ class KeysetCareTest {
         return new KeysetAccess(
                 Stream.of(keys).<Identity>map(FileIdentity::new).toList(),
                 access.root(),
-                GenerationMemory.none(),
+                NoMemory.ofGenerations(),
                 EventLog.silent());
     }
 
@@ -360,6 +360,6 @@ class KeysetCareTest {
     }
 
     private KeysetAccess access(RootExpectation root) {
-        return new KeysetAccess(List.of(new FileIdentity(key)), root, GenerationMemory.none(), EventLog.silent());
+        return new KeysetAccess(List.of(new FileIdentity(key)), root, NoMemory.ofGenerations(), EventLog.silent());
     }
 }

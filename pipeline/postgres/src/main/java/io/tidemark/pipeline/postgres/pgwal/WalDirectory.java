@@ -47,20 +47,6 @@ public record WalDirectory(
         slots = Map.copyOf(slots);
     }
 
-    /** For a directory whose server cannot be seen. */
-    public WalDirectory(WaitingWal waiting, long freeBytes, long sizeBytes, @Nullable Lsn written) {
-        this(
-                waiting,
-                freeBytes,
-                sizeBytes,
-                written,
-                ArchiverProcess.UNKNOWN,
-                Map.of(),
-                null,
-                null,
-                WalProtection.UNKNOWN);
-    }
-
     private static final String READY = ".ready";
     private static final String DONE = ".done";
 

@@ -9,8 +9,4 @@ import org.jspecify.annotations.Nullable;
  * @param fixed these rules come before those of {@code key}
  * @param tablespaces where replay puts new tablespaces
  */
-public record ReplayRules(@Nullable CopyKey key, FixedKeys fixed, CreatedTablespaces tablespaces) {
-    public ReplayRules(@Nullable CopyKey key, CreatedTablespaces tablespaces) {
-        this(key, FixedKeys.NONE, tablespaces);
-    }
-}
+public record ReplayRules(@Nullable CopyKey key, FixedKeys fixed, CreatedTablespaces tablespaces) {}

@@ -95,11 +95,6 @@ final class PostgresExchange implements Subscription {
         }
     }
 
-    @Nullable
-    RuntimeException refusal() {
-        return refusal;
-    }
-
     /** Passes the message on. Only allowed if {@link #wantsMore}. */
     void next(BackendMessage message) {
         if (cancelled || refusal != null) {

@@ -27,7 +27,7 @@ public final class MadeCopyKey implements CopyKey {
 
     /** Returns rules for a copy with this key, whose tablespaces stay where the origin had them. */
     public ReplayRules rules() {
-        return new ReplayRules(this, CreatedTablespaces.AS_RECORDED);
+        return new ReplayRules(this, FixedKeys.NONE, CreatedTablespaces.AS_RECORDED);
     }
 
     @Override

@@ -225,7 +225,9 @@ final class SegmentRewriterTest {
     private static byte[] rewrite(String segment, byte[] bytes, Random random, int longest, CopyKey key) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         SegmentRewriter rewriter = new SegmentRewriter(
-                WalFixtures.name(segment), new ReplayRules(key, CreatedTablespaces.AS_RECORDED), part -> {
+                WalFixtures.name(segment),
+                new ReplayRules(key, FixedKeys.NONE, CreatedTablespaces.AS_RECORDED),
+                part -> {
                     byte[] copy = new byte[part.remaining()];
                     part.get(copy);
                     out.writeBytes(copy);

@@ -108,7 +108,7 @@ final class TablespaceRecordTest {
     private static byte[] rewrite(int segment, byte[] bytes, CreatedTablespaces tablespaces) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         SegmentRewriter rewriter = new SegmentRewriter(
-                WalFixtures.name(SEGMENTS.get(segment)), new ReplayRules(null, tablespaces), part -> {
+                WalFixtures.name(SEGMENTS.get(segment)), new ReplayRules(null, FixedKeys.NONE, tablespaces), part -> {
                     byte[] copy = new byte[part.remaining()];
                     part.get(copy);
                     out.writeBytes(copy);

@@ -14,19 +14,4 @@ public interface AdmissionMemory {
 
     /** Remembers that the system is admitted. */
     Mono<Void> remember(RepositoryMarker root, SystemIdentifier system);
-
-    /** Returns a memory that remembers nothing. */
-    static AdmissionMemory none() {
-        return new AdmissionMemory() {
-            @Override
-            public Mono<Boolean> knows(RepositoryMarker root, SystemIdentifier system) {
-                return Mono.just(false);
-            }
-
-            @Override
-            public Mono<Void> remember(RepositoryMarker root, SystemIdentifier system) {
-                return Mono.empty();
-            }
-        };
-    }
 }

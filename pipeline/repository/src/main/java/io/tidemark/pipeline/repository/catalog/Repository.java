@@ -48,11 +48,6 @@ public final class Repository implements AutoCloseable {
         return requirement;
     }
 
-    /** Whether archive-push may report success only after the file is durable in this repository. */
-    public boolean required() {
-        return requirement == Requirement.REQUIRED;
-    }
-
     public ObjectStore store() {
         return store;
     }

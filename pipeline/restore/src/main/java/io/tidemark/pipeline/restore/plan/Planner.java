@@ -86,11 +86,6 @@ public record Planner(
         }
     }
 
-    /** Does the same on a host without the cluster's data directory. */
-    public RestorePlan plan(RestoreRequest request, List<Offer> offers) {
-        return plan(request, offers, new SystemChoice());
-    }
-
     /** Returns the same failure. After damage, its hint names another backup if one can be restored instead. */
     public TidemarkException withOtherBackup(TidemarkException failure, RestoreRequest request, List<Offer> offers) {
         if (failure.kind() != FailureKind.INTEGRITY) {

@@ -40,10 +40,6 @@ record StoredDatabase(
     /** The texts {@code datcollate} and {@code datctype} follow the columns of fixed length. */
     private static final int LOCALES_AT = 96;
 
-    StoredDatabase(long oid, String name, boolean isTemplate) {
-        this(oid, name, isTemplate, Set.of(), null);
-    }
-
     /** @param icuLocale null for a collation of the C library */
     record Collation(@Nullable String icuLocale, String version) {}
 

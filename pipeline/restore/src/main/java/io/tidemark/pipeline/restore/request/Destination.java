@@ -165,11 +165,6 @@ public record Destination(
                 directory, locations, onto, other, lineage, action, standby, keys, config, becomes, instant);
     }
 
-    public Destination with(ConfigChoice other) {
-        return new Destination(
-                directory, locations, onto, old, lineage, action, standby, keys, other, becomes, instant);
-    }
-
     public Destination with(InstantRecovery other) {
         return new Destination(directory, locations, onto, old, lineage, action, standby, keys, config, becomes, other);
     }

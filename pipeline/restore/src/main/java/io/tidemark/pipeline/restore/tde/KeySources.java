@@ -43,15 +43,6 @@ public record KeySources(
         toCreate = Set.copyOf(toCreate);
     }
 
-    public KeySources(
-            PrincipalKeys origins,
-            Map<String, KeyProviderSettings> settings,
-            Function<String, KeyProvider> providers,
-            SecureRandom random,
-            Scheduler files) {
-        this(origins, settings, providers, provider -> providers.apply(provider.name()), random, files, Set.of(), null);
-    }
-
     KeySources withOrigins(PrincipalKeys others) {
         return new KeySources(others, settings, providers, ofOrigin, random, files, toCreate, dataDirectory);
     }

@@ -30,11 +30,11 @@ final class DatabaseChoiceTest {
     private static final int FROZEN = 0x0300;
 
     private static final List<StoredDatabase> THERE = List.of(
-            new StoredDatabase(1, "template1", true),
-            new StoredDatabase(5, "postgres", false),
-            new StoredDatabase(16_400, "shop", false),
-            new StoredDatabase(16_401, "archive", false),
-            new StoredDatabase(16_402, "pattern", true));
+            new StoredDatabase(1, "template1", true, Set.of(), null),
+            new StoredDatabase(5, "postgres", false, Set.of(), null),
+            new StoredDatabase(16_400, "shop", false, Set.of(), null),
+            new StoredDatabase(16_401, "archive", false, Set.of(), null),
+            new StoredDatabase(16_402, "pattern", true, Set.of(), null));
 
     @Test
     void others_areLeftOut_butNotTemplatesNorWhatIsShared() {
@@ -93,7 +93,9 @@ final class DatabaseChoiceTest {
         page.putShort(12, (short) (24 + 4 * 4));
 
         assertThat(StoredDatabase.rows(page.array(), PAGE, any -> false, row -> Optional.empty()))
-                .containsExactly(new StoredDatabase(16_400, "löwe", false), new StoredDatabase(16_402, "young", false));
+                .containsExactly(
+                        new StoredDatabase(16_400, "löwe", false, Set.of(), null),
+                        new StoredDatabase(16_402, "young", false, Set.of(), null));
     }
 
     private static void tuple(ByteBuffer page, int number, int oid, String name, int flags) {

@@ -10,6 +10,7 @@ import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.repository.catalog.testing.Backups;
 import io.tidemark.pipeline.repository.catalog.testing.TestBackup;
 import io.tidemark.pipeline.repository.catalog.testing.TestRepository;
+import io.tidemark.pipeline.restore.draft.SystemChoice;
 import io.tidemark.pipeline.restore.plan.Planner;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
@@ -90,16 +91,19 @@ final class LaggingRepositoryTest {
                 new Planner.Offer("oslo", Requirement.OPTIONAL, Mono.just(Sources.of(oslo, "oslo", oslo.store())));
         RestoreRequest latest = RestoreRequest.latest(scratch.resolve("data"));
 
-        assertThatThrownBy(() -> Running.restore().planner().plan(latest, List.of(away, optional)))
+        assertThatThrownBy(() -> Running.restore().planner().plan(latest, List.of(away, optional), new SystemChoice()))
                 .isInstanceOf(RefusedForSafety.class)
                 .hasMessageContaining("may not have the last commits")
                 .hasMessageContaining("no route");
-        assertThat(Running.restore().planner().plan(latest, List.of(optional)))
+        assertThat(Running.restore().planner().plan(latest, List.of(optional), new SystemChoice()))
                 .as("as with --repository oslo")
                 .isNotNull();
         assertThat(Running.restore()
                         .planner()
-                        .plan(latest.withTarget(new RecoveryTarget.Immediate()), List.of(away, optional)))
+                        .plan(
+                                latest.withTarget(new RecoveryTarget.Immediate()),
+                                List.of(away, optional),
+                                new SystemChoice()))
                 .isNotNull();
     }
 }

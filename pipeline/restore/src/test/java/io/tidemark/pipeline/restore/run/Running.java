@@ -4,6 +4,7 @@ import io.tidemark.pipeline.base.event.EventLog;
 import io.tidemark.pipeline.base.event.Progress;
 import io.tidemark.pipeline.keys.tde.PrincipalKeys;
 import io.tidemark.pipeline.repository.catalog.testing.TestRepository;
+import io.tidemark.pipeline.restore.draft.SystemChoice;
 import io.tidemark.pipeline.restore.files.RangeReading;
 import io.tidemark.pipeline.restore.plan.Planner;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
@@ -27,7 +28,7 @@ public final class Running {
     static final Clock CLOCK = Clock.fixed(Instant.parse("2026-11-27T08:00:00Z"), ZoneOffset.UTC);
 
     /** For clusters without pg_tde: a request for a key fails. */
-    private static final KeySources NO_KEYS = new KeySources(
+    private static final KeySources NO_KEYS = TdeOrigin.keySources(
             new PrincipalKeys(provider -> {
                 throw new AssertionError("asked for a key of " + provider);
             }),
@@ -69,7 +70,7 @@ public final class Running {
     }
 
     public static RestorePlan plan(RestoreRequest request, RestoreSource... sources) {
-        return restore().planner().plan(request, offers(sources));
+        return restore().planner().plan(request, offers(sources), new SystemChoice());
     }
 
     static List<Planner.Offer> offers(RestoreSource... sources) {

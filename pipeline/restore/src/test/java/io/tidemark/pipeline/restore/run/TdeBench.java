@@ -15,6 +15,7 @@ import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.repository.catalog.testing.Backups;
 import io.tidemark.pipeline.repository.catalog.testing.TestBackup;
 import io.tidemark.pipeline.repository.catalog.testing.TestRepository;
+import io.tidemark.pipeline.restore.draft.SystemChoice;
 import io.tidemark.pipeline.restore.files.RangeReading;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.KeyChoice;
@@ -91,7 +92,8 @@ public final class TdeBench implements AutoCloseable {
     }
 
     public RestorePlan plan(KeySources sources, RestoreRequest request) {
-        return requireNonNull(restore(sources).planner().plan(request, Running.offers(Sources.of(repository))));
+        return requireNonNull(
+                restore(sources).planner().plan(request, Running.offers(Sources.of(repository)), new SystemChoice()));
     }
 
     static Restored run(RestorePlan plan, KeySources sources) {

@@ -10,6 +10,7 @@ import io.tidemark.crypto.tde.relation.PageForm;
 import io.tidemark.crypto.tde.relation.RelationCipher;
 import io.tidemark.pipeline.base.config.KeyProviderSettings;
 import io.tidemark.pipeline.keys.provider.FileKeyProvider;
+import io.tidemark.pipeline.keys.provider.KeyProvider;
 import io.tidemark.pipeline.keys.tde.Captures;
 import io.tidemark.pipeline.keys.tde.KeyOpening;
 import io.tidemark.pipeline.keys.tde.OpenedFiles;
@@ -37,11 +38,14 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /** A server with pg_tde, made from a set of real files, and the backups of it. */
@@ -203,7 +207,7 @@ public final class TdeOrigin {
     public static KeySources sources(@Nullable Path ring, Map<String, Path> others) {
         Map<String, KeyProviderSettings> settings = new TreeMap<>();
         others.forEach((name, file) -> settings.put(name, new KeyProviderSettings.FromFile(name, file)));
-        return new KeySources(
+        return keySources(
                 keysIn(ring == null ? Path.of("/nowhere/keyring.per") : ring),
                 settings,
                 name -> new FileKeyProvider(name, requireNonNull(others.get(name)), Schedulers.immediate()),
@@ -213,5 +217,23 @@ public final class TdeOrigin {
 
     static <T> T one(Mono<T> mono) {
         return requireNonNull(mono.block());
+    }
+
+    /** Returns sources that create no key, on a host without the origin's data directory. */
+    public static KeySources keySources(
+            PrincipalKeys origins,
+            Map<String, KeyProviderSettings> settings,
+            Function<String, KeyProvider> providers,
+            SecureRandom random,
+            Scheduler files) {
+        return new KeySources(
+                origins,
+                settings,
+                providers,
+                provider -> providers.apply(provider.name()),
+                random,
+                files,
+                Set.of(),
+                null);
     }
 }

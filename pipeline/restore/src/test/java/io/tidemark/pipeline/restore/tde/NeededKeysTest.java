@@ -18,6 +18,7 @@ import io.tidemark.pipeline.keys.tde.replay.KeyChange;
 import io.tidemark.pipeline.keys.tde.replay.ReplayedKeys;
 import io.tidemark.pipeline.repository.json.Json;
 import io.tidemark.pipeline.restore.request.KeyChoice;
+import io.tidemark.pipeline.restore.run.TdeOrigin;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -118,7 +119,7 @@ final class NeededKeysTest {
                 timeline,
                 timeline);
         KeySources sources =
-                new KeySources(principals, Map.of(), Silent::new, new SecureRandom(), Schedulers.immediate());
+                TdeOrigin.keySources(principals, Map.of(), Silent::new, new SecureRandom(), Schedulers.immediate());
         CopyRings rings = new CopyRings(directory.resolve("copy"), path -> Mono.empty(), path -> Mono.empty());
         KeyDemands demands = new KeyDemands(files, later, any -> true);
         try (NeededKeys asking = new NeededKeys(sources, KeyChoice.ORIGINS, rings, later.laterProviders())) {

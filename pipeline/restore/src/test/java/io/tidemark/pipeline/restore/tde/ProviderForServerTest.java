@@ -64,12 +64,27 @@ final class ProviderForServerTest {
     @Test
     void vault_withAndWithoutWhatIsOptional() {
         VaultSettings vault = new VaultSettings(
-                "vault", URI.create("https://v:8200"), "secret", Path.of("/etc/token"), "team", Path.of("/etc/ca.pem"));
+                "vault",
+                URI.create("https://v:8200"),
+                "secret",
+                Path.of("/etc/token"),
+                "team",
+                Path.of("/etc/ca.pem"),
+                null,
+                List.of());
 
         assertThat(options(vault, "clone"))
                 .isEqualTo(new VaultOptions("https://v:8200", "secret", "/etc/token", "/etc/ca.pem", "team"));
         assertThat(options(
-                                new VaultSettings("vault", vault.address(), "secret", vault.tokenFile(), null, null),
+                                new VaultSettings(
+                                        "vault",
+                                        vault.address(),
+                                        "secret",
+                                        vault.tokenFile(),
+                                        null,
+                                        null,
+                                        null,
+                                        List.of()),
                                 "clone")
                         .fields())
                 .doesNotContainKeys("caPath", "namespace");

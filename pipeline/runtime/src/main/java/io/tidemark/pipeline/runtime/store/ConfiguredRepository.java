@@ -35,10 +35,6 @@ public record ConfiguredRepository(
         this(name, requirement, place, opening, Mono.empty());
     }
 
-    public ConfiguredRepository(String name, Requirement requirement, Mono<Repository> opening) {
-        this(name, requirement, name, opening);
-    }
-
     public ConfiguredRepository openedBy(Mono<Repository> other) {
         return new ConfiguredRepository(name, requirement, place, other, store);
     }

@@ -44,7 +44,6 @@ public record RecoveryMap(
         List<String> damage,
         Production production,
         @Nullable Span window) {
-
     public RecoveryMap {
         abandoned = Map.copyOf(abandoned);
         lanes = List.copyOf(lanes);
@@ -74,7 +73,6 @@ public record RecoveryMap(
             List<RestorePoint> restorePoints,
             List<KeyRotation> keyRotations,
             List<LogEvent> drops) {
-
         /** Without drops. */
         public Lane(
                 SystemIdentifier system,
@@ -191,12 +189,7 @@ public record RecoveryMap(
             BackupKind kind,
             Instant end,
             @Nullable Instant expiring,
-            @Nullable String note) {
-        /** Without a note. */
-        public Backup(BackupLabel label, BackupKind kind, Instant end, @Nullable Instant expiring) {
-            this(label, kind, end, expiring, null);
-        }
-    }
+            @Nullable String note) {}
 
     /** Made by {@code pg_create_restore_point}. The name can be any text, and several restore points can have the same name. */
     public record RestorePoint(Instant at, Lsn lsn, String name) {}

@@ -272,6 +272,7 @@ public final class PlantedRepository implements AutoCloseable {
                 state,
                 state == FileState.OPENED ? capture : null,
                 PageChecksums.NONE,
+                null,
                 null);
     }
 

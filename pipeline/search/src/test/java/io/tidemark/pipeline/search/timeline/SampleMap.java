@@ -37,7 +37,7 @@ public final class SampleMap {
     }
 
     private static Backup backup(String at, BackupKind kind) {
-        return new Backup(BackupLabel.of(at(at), 0xa1b2c3), kind, at(at), null);
+        return new Backup(BackupLabel.of(at(at), 0xa1b2c3), kind, at(at), null, null);
     }
 
     public static RestorePoint point(String at, String name) {
@@ -74,7 +74,7 @@ public final class SampleMap {
                 Instant at = begin.plus(Duration.ofHours(hours));
                 points.add(new RestorePoint(at, new Lsn(at.getEpochSecond()), "job " + hours));
                 if (hours % 24 == 0) {
-                    backups.add(new Backup(BackupLabel.of(at, hours), BackupKind.INCREMENTAL, at, null));
+                    backups.add(new Backup(BackupLabel.of(at, hours), BackupKind.INCREMENTAL, at, null, null));
                 }
             }
             lanes.add(new Lane(

@@ -1,10 +1,8 @@
 package io.tidemark.pipeline.repository.catalog.manifest;
 
 import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonPrimitive;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -23,23 +21,6 @@ public record ManifestFrames(List<FrameStart> starts) {
         for (int i = 1; i < starts.size(); i++) {
             requireOrder(starts.get(i - 1), starts.get(i));
         }
-    }
-
-    public static ManifestFrames read(JsonElement value) {
-        if (!value.isJsonArray() || value.getAsJsonArray().size() > MAX_FRAMES) {
-            throw new IllegalArgumentException("field 'frames' is not an array of at most " + MAX_FRAMES);
-        }
-        List<FrameStart> starts = new ArrayList<>();
-        for (JsonElement row : value.getAsJsonArray()) {
-            if (!row.isJsonArray() || row.getAsJsonArray().size() != 2) {
-                throw new IllegalArgumentException("field 'frames': a row is not [offset, path]");
-            }
-            JsonElement path = row.getAsJsonArray().get(1);
-            starts.add(new FrameStart(
-                    row.getAsJsonArray().get(0).getAsLong(),
-                    path.isJsonNull() ? null : FilePath.parse(path.getAsString())));
-        }
-        return new ManifestFrames(starts);
     }
 
     public JsonArray json() {

@@ -8,7 +8,6 @@ import io.tidemark.pipeline.repository.catalog.layout.CaptureName;
 import io.tidemark.pipeline.repository.catalog.layout.Node;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -288,20 +287,6 @@ public sealed interface ManifestLine {
             }
         }
 
-        /** A file without {@code seen}, so that the next backup reads it again. */
-        public StoredFile(
-                FilePath path,
-                long size,
-                FileMode mode,
-                Instant modified,
-                @Nullable RelationSegment relation,
-                FileState state,
-                @Nullable Capture tdeKey,
-                PageChecksums checksums,
-                @Nullable ChunkReference layout) {
-            this(path, size, mode, modified, relation, state, tdeKey, checksums, layout, null);
-        }
-
         /** A file that was not encrypted. */
         public static StoredFile plain(
                 FilePath path,
@@ -321,10 +306,6 @@ public sealed interface ManifestLine {
 
         public StoredFile withLayout(ChunkReference moved) {
             return new StoredFile(path, size, mode, modified, relation, state, tdeKey, checksums, moved, seen);
-        }
-
-        public Optional<ChunkReference> layoutReference() {
-            return Optional.ofNullable(layout);
         }
     }
 

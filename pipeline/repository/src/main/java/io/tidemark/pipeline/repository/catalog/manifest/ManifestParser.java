@@ -8,7 +8,6 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.HexFormat;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -32,18 +31,6 @@ final class ManifestParser {
     /** @param manifest its name in messages: location and label */
     ManifestParser(String manifest) {
         this.manifest = manifest;
-    }
-
-    /**
-     * Parses the remaining {@code bytes} and passes on each line that ends in them.
-     *
-     * @throws IntegrityFailed naming the line
-     */
-    void feed(ByteBuffer bytes, Consumer<ManifestLine> lines) {
-        feedWhile(bytes, line -> {
-            lines.accept(line);
-            return true;
-        });
     }
 
     /** Does the same, but stops after the first line that is answered with false. */

@@ -52,10 +52,6 @@ public record PageChecksums(State state, List<PageSpan> bad, List<PageSpan> torn
         }
     }
 
-    public static PageChecksums bad(List<PageSpan> blocks) {
-        return new PageChecksums(State.FAILED, blocks, List.of());
-    }
-
     /** Returns the number of bad blocks. */
     public long badBlocks() {
         return bad.isEmpty() ? 0 : bad.stream().mapToLong(PageSpan::count).sum();

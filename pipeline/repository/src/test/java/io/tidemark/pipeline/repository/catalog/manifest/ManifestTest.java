@@ -79,7 +79,7 @@ final class ManifestTest {
         List<ManifestLine> read = new ArrayList<>();
 
         for (byte b : manifest) {
-            parser.feed(ByteBuffer.wrap(new byte[] {b}), read::add);
+            parser.feedWhile(ByteBuffer.wrap(new byte[] {b}), read::add);
         }
         parser.end();
 
@@ -278,7 +278,7 @@ final class ManifestTest {
     private static List<ManifestLine> read(byte[] manifest) {
         ManifestParser parser = new ManifestParser("local: 20261127T020000Z-3f0c9a");
         List<ManifestLine> lines = new ArrayList<>();
-        parser.feed(ByteBuffer.wrap(manifest), lines::add);
+        parser.feedWhile(ByteBuffer.wrap(manifest), lines::add);
         parser.end();
         return lines;
     }

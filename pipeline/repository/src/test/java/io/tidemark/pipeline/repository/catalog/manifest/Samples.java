@@ -96,7 +96,9 @@ final class Samples {
                 file("PG_VERSION", 3),
                 directory("base"),
                 directory("base/5"),
-                relation("base/5/16432", PageChecksums.bad(List.of(new PageSpan(1, 1)))),
+                relation(
+                        "base/5/16432",
+                        new PageChecksums(PageChecksums.State.FAILED, List.of(new PageSpan(1, 1)), List.of())),
                 file("empty", 0),
                 directory("pg_tblspc"),
                 new StoredLink(FilePath.of("pg_tblspc/16400"), LinkTarget.parse("/srv/ts 1"), TIME),

@@ -195,7 +195,7 @@ final class UsualSpellingTest {
                         PageChecksums.NONE,
                         PageChecksums.VERIFIED,
                         PageChecksums.SUSPECT,
-                        PageChecksums.bad(spans),
+                        new PageChecksums(PageChecksums.State.FAILED, spans, List.of()),
                         new PageChecksums(PageChecksums.State.FAILED, spans.subList(0, random.nextInt(3)), spans))),
                 isEmpty ? null : chunk(),
                 random.nextBoolean()

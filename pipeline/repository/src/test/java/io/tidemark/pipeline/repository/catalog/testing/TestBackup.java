@@ -151,7 +151,8 @@ public final class TestBackup {
                 state,
                 key,
                 PageChecksums.NONE,
-                layout));
+                layout,
+                null));
     }
 
     public TestBackup with(UnaryOperator<TestBackup> change) {
