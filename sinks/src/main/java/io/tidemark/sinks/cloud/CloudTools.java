@@ -41,32 +41,6 @@ public record CloudTools(
         Predicate<ObjectName> shortLived,
         @Nullable HttpProxy proxy,
         HttpClients clients) {
-    /** For a connection that is never closed. */
-    public CloudTools(
-            PartMemory memory,
-            Scheduler files,
-            Supplier<Retry> partRetry,
-            Clock clock,
-            RandomGenerator random,
-            Map<String, String> environment,
-            Supplier<String> secret,
-            List<X509Certificate> trusted,
-            Predicate<ObjectName> shortLived,
-            @Nullable HttpProxy proxy) {
-        this(
-                memory,
-                files,
-                partRetry,
-                clock,
-                random,
-                environment,
-                secret,
-                trusted,
-                shortLived,
-                proxy,
-                new HttpClients());
-    }
-
     /** Returns the access tier or storage class for an object; null for the default of the account or bucket. */
     public @Nullable String storageClass(CloudSettings settings, ObjectName name) {
         if (settings.storageClass() == null || !shortLived.test(name)) {

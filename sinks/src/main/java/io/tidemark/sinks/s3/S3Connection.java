@@ -81,19 +81,7 @@ public final class S3Connection implements AutoCloseable {
             Function<Path, List<X509Certificate>> certificates,
             Predicate<ObjectName> shortLived,
             @Nullable HttpProxy proxy,
-            @Nullable Random random) {
-        /** For a connection that claims no names. */
-        public Tools(
-                PartMemory memory,
-                Scheduler files,
-                Supplier<Retry> partRetry,
-                Clock clock,
-                Function<Path, List<X509Certificate>> certificates,
-                Predicate<ObjectName> shortLived,
-                @Nullable HttpProxy proxy) {
-            this(memory, files, partRetry, clock, certificates, shortLived, proxy, null);
-        }
-    }
+            @Nullable Random random) {}
 
     private S3Connection(
             S3Settings settings,

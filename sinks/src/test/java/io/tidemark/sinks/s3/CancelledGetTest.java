@@ -200,6 +200,7 @@ final class CancelledGetTest {
                         Clock.systemUTC(),
                         file -> List.of(),
                         name -> false,
+                        null,
                         null));
     }
 }

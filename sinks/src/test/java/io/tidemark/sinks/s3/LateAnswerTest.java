@@ -84,6 +84,7 @@ final class LateAnswerTest {
                 Clock.systemUTC(),
                 file -> List.of(),
                 name -> false,
+                null,
                 null);
         CredentialSource credentials = new CredentialSource(
                 new S3Credentials.Given("a test", () -> new S3Credentials.KeyPair("AKIATEST", "secret")), null);

@@ -41,6 +41,7 @@ final class BucketConnections implements AutoCloseable {
                 Clock.systemUTC(),
                 file -> List.of(),
                 name -> false,
+                null,
                 null);
     }
 

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.crypto.keyset.KeysetDerivations;
 import io.tidemark.crypto.keyset.SealingKeyset;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.archive.request.BranchPoints;
 import io.tidemark.pipeline.archive.request.FetchRequest;
 import io.tidemark.pipeline.archive.request.PushSettings;
+import io.tidemark.pipeline.archive.request.RecoveryRules;
 import io.tidemark.pipeline.base.config.ArchiveGetSettings;
 import io.tidemark.pipeline.base.config.Requirement;
 import io.tidemark.pipeline.base.config.TdeSettings;
@@ -158,7 +160,7 @@ public final class ArchiveBench implements AutoCloseable {
     }
 
     private static ConfiguredRepository configured(String name, Requirement requirement, Mono<Repository> opening) {
-        return new ConfiguredRepository(name, requirement, "/" + name, opening);
+        return new ConfiguredRepository(name, requirement, "/" + name, opening, Mono.empty());
     }
 
     public Repository repository(String name, ObjectStore store) {
@@ -216,8 +218,9 @@ public final class ArchiveBench implements AutoCloseable {
                 .fetch(new FetchRequest(
                         WalFileName.parse(file).orElseThrow(),
                         Path.of("pg_wal", "RECOVERYXLOG"),
-                        through == null ? null : WalFixtures.name(through),
-                        ChosenBranch.none()));
+                        new RecoveryRules(
+                                through == null ? null : WalFixtures.name(through), null, ChosenBranch.none()),
+                        BranchPoints.none()));
     }
 
     public byte[] fetched() throws IOException {

@@ -9,7 +9,9 @@ import io.tidemark.pipeline.archive.Answer.Absent;
 import io.tidemark.pipeline.archive.Answer.Doubt;
 import io.tidemark.pipeline.archive.Answer.Found;
 import io.tidemark.pipeline.archive.Answer.InDoubt;
+import io.tidemark.pipeline.archive.request.BranchPoints;
 import io.tidemark.pipeline.archive.request.FetchRequest;
+import io.tidemark.pipeline.archive.request.RecoveryRules;
 import io.tidemark.pipeline.base.failure.IntegrityFailed;
 import io.tidemark.pipeline.postgres.wal.WalFileName;
 import io.tidemark.pipeline.repository.catalog.segments.ChosenBranch;
@@ -107,7 +109,10 @@ final class BranchFetchTest {
     private Answer fetch(String file, ChosenBranch branch) {
         return bench.fetcher()
                 .fetch(new FetchRequest(
-                        WalFileName.parse(file).orElseThrow(), Path.of("pg_wal", "RECOVERYXLOG"), null, branch))
+                        WalFileName.parse(file).orElseThrow(),
+                        Path.of("pg_wal", "RECOVERYXLOG"),
+                        new RecoveryRules(null, null, branch),
+                        BranchPoints.none()))
                 .blockOptional()
                 .orElseThrow();
     }

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.crypto.tde.wal.WalRangeTable;
 import io.tidemark.pipeline.archive.Answer.Found;
+import io.tidemark.pipeline.archive.request.BranchPoints;
 import io.tidemark.pipeline.archive.request.FetchRequest;
+import io.tidemark.pipeline.archive.request.RecoveryRules;
 import io.tidemark.pipeline.postgres.wal.WalFileName;
 import io.tidemark.pipeline.repository.catalog.segments.ChosenBranch;
 import io.tidemark.pipeline.repository.stage.DurableFile.Admission;
@@ -165,7 +167,10 @@ final class FetchedAheadTest {
 
     private static FetchRequest request(String name) {
         return new FetchRequest(
-                WalFileName.parse(name).orElseThrow(), Path.of("pg_wal", "RECOVERYXLOG"), null, ChosenBranch.none());
+                WalFileName.parse(name).orElseThrow(),
+                Path.of("pg_wal", "RECOVERYXLOG"),
+                new RecoveryRules(null, null, ChosenBranch.none()),
+                BranchPoints.none());
     }
 
     private Stream<String> filesInWal() throws IOException {

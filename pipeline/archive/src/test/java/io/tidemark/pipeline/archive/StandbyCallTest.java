@@ -8,7 +8,9 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.crypto.tde.wal.WalRangeTable;
+import io.tidemark.pipeline.archive.request.BranchPoints;
 import io.tidemark.pipeline.archive.request.FetchRequest;
+import io.tidemark.pipeline.archive.request.RecoveryRules;
 import io.tidemark.pipeline.archive.standby.StandbyOptions;
 import io.tidemark.pipeline.archive.standby.StandbyState;
 import io.tidemark.pipeline.base.config.Requirement;
@@ -404,8 +406,8 @@ final class StandbyCallTest {
                 .fetch(new FetchRequest(
                         WalFileName.parse(file).orElseThrow(),
                         Path.of("pg_wal/RECOVERYXLOG"),
-                        through,
-                        ChosenBranch.none()))
+                        new RecoveryRules(through, null, ChosenBranch.none()),
+                        BranchPoints.none()))
                 .block(Duration.ofMinutes(2));
     }
 }

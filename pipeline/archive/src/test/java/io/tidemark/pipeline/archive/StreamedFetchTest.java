@@ -159,7 +159,10 @@ final class StreamedFetchTest {
                 .forStandby(new StandbyOptions(
                         StandbyOptions.Caller.SERVER, StandbyOptions.WithoutArchive.GO_ON, Mono.empty(), null))
                 .fetch(new FetchRequest(
-                        new WalFileName.Segment(NAME), Path.of("pg_wal/RECOVERYXLOG"), null, ChosenBranch.none()))
+                        new WalFileName.Segment(NAME),
+                        Path.of("pg_wal/RECOVERYXLOG"),
+                        new RecoveryRules(null, null, ChosenBranch.none()),
+                        BranchPoints.none()))
                 .block();
     }
 

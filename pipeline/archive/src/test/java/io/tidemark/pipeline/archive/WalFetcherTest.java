@@ -11,7 +11,9 @@ import io.tidemark.pipeline.archive.Answer.Absent;
 import io.tidemark.pipeline.archive.Answer.Doubt;
 import io.tidemark.pipeline.archive.Answer.Found;
 import io.tidemark.pipeline.archive.Answer.InDoubt;
+import io.tidemark.pipeline.archive.request.BranchPoints;
 import io.tidemark.pipeline.archive.request.FetchRequest;
+import io.tidemark.pipeline.archive.request.RecoveryRules;
 import io.tidemark.pipeline.base.config.Requirement;
 import io.tidemark.pipeline.base.failure.KeysFailed;
 import io.tidemark.pipeline.base.failure.PostgresFailed;
@@ -109,7 +111,10 @@ final class WalFetcherTest {
 
         InDoubt doubt = doubt(bench.fetcher()
                 .fetch(new FetchRequest(
-                        WalFileName.parse(SEGMENT).orElseThrow(), destination, null, ChosenBranch.none())));
+                        WalFileName.parse(SEGMENT).orElseThrow(),
+                        destination,
+                        new RecoveryRules(null, null, ChosenBranch.none()),
+                        BranchPoints.none())));
 
         assertThat(doubt.why())
                 .isInstanceOf(PostgresFailed.class)

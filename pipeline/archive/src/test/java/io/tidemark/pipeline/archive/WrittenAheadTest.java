@@ -12,6 +12,7 @@ import io.tidemark.crypto.tde.wal.WalRangeTable;
 import io.tidemark.pipeline.archive.Answer.Found;
 import io.tidemark.pipeline.archive.request.BranchPoints;
 import io.tidemark.pipeline.archive.request.FetchRequest;
+import io.tidemark.pipeline.archive.request.RecoveryRules;
 import io.tidemark.pipeline.base.failure.Busy;
 import io.tidemark.pipeline.keys.tde.replay.RestoredTablespaces;
 import io.tidemark.pipeline.postgres.wal.MadeWal;
@@ -108,7 +109,11 @@ final class WrittenAheadTest {
 
         requireRefused(
                 written(SEGMENT),
-                new FetchRequest(request(SEGMENT).file(), Path.of("elsewhere"), null, ChosenBranch.none()));
+                new FetchRequest(
+                        request(SEGMENT).file(),
+                        Path.of("elsewhere"),
+                        new RecoveryRules(null, null, ChosenBranch.none()),
+                        BranchPoints.none()));
         assertThat(bench.data.resolve("elsewhere")).doesNotExist();
     }
 
@@ -204,7 +209,10 @@ final class WrittenAheadTest {
 
         awaitDone(bench.fetcher()
                 .removeWrittenAhead(new FetchRequest(
-                        request(SEGMENT).file(), Path.of("pg_wal", SEGMENT), null, ChosenBranch.none())));
+                        request(SEGMENT).file(),
+                        Path.of("pg_wal", SEGMENT),
+                        new RecoveryRules(null, null, ChosenBranch.none()),
+                        BranchPoints.none())));
         assertThat(server.temporaryFiles()).hasSize(3);
 
         awaitDone(bench.fetcher().removeWrittenAhead(request(SEGMENT)));
@@ -338,6 +346,10 @@ final class WrittenAheadTest {
     }
 
     private static FetchRequest request(String name) {
-        return new FetchRequest(WalFileName.parse(name).orElseThrow(), RECOVERED, null, ChosenBranch.none());
+        return new FetchRequest(
+                WalFileName.parse(name).orElseThrow(),
+                RECOVERED,
+                new RecoveryRules(null, null, ChosenBranch.none()),
+                BranchPoints.none());
     }
 }

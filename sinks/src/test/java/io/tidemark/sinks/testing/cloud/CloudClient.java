@@ -6,6 +6,7 @@ import io.tidemark.sinks.cloud.CloudSettings;
 import io.tidemark.sinks.cloud.CloudSettings.Login;
 import io.tidemark.sinks.cloud.CloudSettings.Vendor;
 import io.tidemark.sinks.cloud.CloudTools;
+import io.tidemark.sinks.cloud.HttpClients;
 import io.tidemark.sinks.proxy.HttpProxy;
 import io.tidemark.sinks.upload.PartMemory;
 import java.net.URI;
@@ -96,6 +97,7 @@ public final class CloudClient {
                         secret::get,
                         List.copyOf(trusted),
                         name -> false,
-                        proxy.get()));
+                        proxy.get(),
+                        new HttpClients()));
     }
 }

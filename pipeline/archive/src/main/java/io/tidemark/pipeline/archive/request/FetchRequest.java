@@ -2,9 +2,7 @@ package io.tidemark.pipeline.archive.request;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.postgres.wal.WalFileName;
-import io.tidemark.pipeline.repository.catalog.segments.ChosenBranch;
 import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Describes one file that PostgreSQL asks for.
@@ -13,11 +11,6 @@ import org.jspecify.annotations.Nullable;
  * @param branchPoints behind which the WAL of earlier timelines is not delivered
  */
 public record FetchRequest(WalFileName file, Path destination, RecoveryRules rules, BranchPoints branchPoints) {
-    /** Makes a request for which no plan has seen streamed WAL or a change of the timeline. */
-    public FetchRequest(WalFileName file, Path destination, @Nullable WalSegmentName through, ChosenBranch branch) {
-        this(file, destination, new RecoveryRules(through, null, branch), BranchPoints.none());
-    }
-
     /** Returns the request of the same server for another segment. */
     public FetchRequest forSegment(WalSegmentName segment, Path otherDestination) {
         return new FetchRequest(new WalFileName.Segment(segment), otherDestination, rules, branchPoints);

@@ -10,7 +10,9 @@ import io.tidemark.pipeline.archive.Answer.Absent;
 import io.tidemark.pipeline.archive.Answer.Found;
 import io.tidemark.pipeline.archive.ArchiveBench;
 import io.tidemark.pipeline.archive.StandInServer;
+import io.tidemark.pipeline.archive.request.BranchPoints;
 import io.tidemark.pipeline.archive.request.FetchRequest;
+import io.tidemark.pipeline.archive.request.RecoveryRules;
 import io.tidemark.pipeline.base.failure.Busy;
 import io.tidemark.pipeline.postgres.wal.WalFileName;
 import io.tidemark.pipeline.repository.catalog.segments.ChosenBranch;
@@ -347,7 +349,10 @@ final class FetchAheadTest {
 
     private static FetchRequest request(String file) {
         return new FetchRequest(
-                WalFileName.parse(file).orElseThrow(), Path.of("pg_wal", "RECOVERYXLOG"), null, ChosenBranch.none());
+                WalFileName.parse(file).orElseThrow(),
+                Path.of("pg_wal", "RECOVERYXLOG"),
+                new RecoveryRules(null, null, ChosenBranch.none()),
+                BranchPoints.none());
     }
 
     private Mono<Answer> fetch(String file) {

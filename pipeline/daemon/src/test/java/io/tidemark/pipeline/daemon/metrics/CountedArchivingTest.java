@@ -53,7 +53,8 @@ final class CountedArchivingTest {
     }
 
     private static WatchedCluster.Place place(String name, Requirement requirement) {
-        return new WatchedCluster.Place(new ConfiguredRepository(name, requirement, name, Mono.never()), null);
+        return new WatchedCluster.Place(
+                new ConfiguredRepository(name, requirement, name, Mono.never(), Mono.empty()), null);
     }
 
     @Test

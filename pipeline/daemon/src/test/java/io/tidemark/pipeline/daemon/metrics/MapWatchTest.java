@@ -70,11 +70,15 @@ final class MapWatchTest {
     }
 
     private MapWatch watch(@Nullable Path directory) {
-        ConfiguredRepository repository =
-                new ConfiguredRepository("nas", Requirement.REQUIRED, "nas", Mono.fromCallable(() -> {
+        ConfiguredRepository repository = new ConfiguredRepository(
+                "nas",
+                Requirement.REQUIRED,
+                "nas",
+                Mono.fromCallable(() -> {
                     opened.incrementAndGet();
                     return archive.repository();
-                }));
+                }),
+                Mono.empty());
         return new MapWatch(
                 List.of(Standings.watched("shop", List.of(new Place(repository, directory)))),
                 clock,
@@ -122,7 +126,9 @@ final class MapWatchTest {
                 List.of(Standings.watched(
                         "shop",
                         List.of(new Place(
-                                new ConfiguredRepository("nas", Requirement.REQUIRED, "nas", Mono.never()), null)))),
+                                new ConfiguredRepository(
+                                        "nas", Requirement.REQUIRED, "nas", Mono.never(), Mono.empty()),
+                                null)))),
                 clock,
                 Schedulers.immediate());
 

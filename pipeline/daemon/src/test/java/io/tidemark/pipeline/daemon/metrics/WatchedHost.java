@@ -180,7 +180,7 @@ final class WatchedHost implements AutoCloseable {
                 Mono.empty(),
                 any -> Mono.empty(),
                 List.of(new WatchedCluster.Place(
-                        new ConfiguredRepository("paris", Requirement.REQUIRED, "paris", opening), null)),
+                        new ConfiguredRepository("paris", Requirement.REQUIRED, "paris", opening, Mono.empty()), null)),
                 () -> FirstBackup.State.DUE);
     }
 

@@ -30,11 +30,6 @@ public record ConfiguredRepository(
         this(name, requirement, place, opening, store, null);
     }
 
-    /** For a repository that always counts as reachable. */
-    public ConfiguredRepository(String name, Requirement requirement, String place, Mono<Repository> opening) {
-        this(name, requirement, place, opening, Mono.empty());
-    }
-
     public ConfiguredRepository openedBy(Mono<Repository> other) {
         return new ConfiguredRepository(name, requirement, place, other, store);
     }
