@@ -104,7 +104,7 @@ final class ServerPlan {
                 draft.backup().cluster().postgres(),
                 forSummarizer(wal),
                 configuration,
-                isKnown ? SummarizerSetting.Files.ALL_KNOWN : SummarizerSetting.Files.SOME_UNKNOWN);
+                isKnown ? SummarizerSetting.Known.ALL_KNOWN : SummarizerSetting.Known.SOME_UNKNOWN);
         settings.addAll(summarizer.settings());
         notes.addAll(Note.about(summarizer.settings(), summarizer.notes()));
         if (instant != null) {
@@ -136,7 +136,9 @@ final class ServerPlan {
                 wal.firstToArchive().isPresent() && request.goal().target().kind() != RecoveryTarget.Kind.LATEST;
         return mayLeaveWal || !draft.backup().timeline().equals(draft.path().timeline())
                 ? SummarizerSetting.Recovery.STOPS_THE_SUMMARIZER
-                : SummarizerSetting.Recovery.HARMLESS;
+                : request.destination().standby() == null
+                        ? SummarizerSetting.Recovery.ENDS_WITH_A_PROMOTION
+                        : SummarizerSetting.Recovery.HARMLESS;
     }
 
     /** Debian's configuration may have survived the data directory. */

@@ -1,11 +1,28 @@
 package io.tidemark.pipeline.restore.server;
 
+import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.pipeline.base.file.WholeFile;
+import io.tidemark.pipeline.postgres.PostmasterPid;
+import io.tidemark.pipeline.postgres.RunningServer;
+import io.tidemark.pipeline.postgres.ShortProgram;
+import io.tidemark.pipeline.postgres.wal.WalFileName;
+import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.request.ServerSetting;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Switches {@code summarize_wal} off for a recovery after which the summarizer would get stuck. Then it keeps all later WAL in {@code
- * pg_wal}, and a promotion ends with "WAL summarization is not progressing". Seen with PostgreSQL 17.2 and 17.11, in two cases:
+ * Switches {@code summarize_wal} off for a recovery, and on again when that is safe. The summarizer takes processor time from the replay, and no
+ * backup uses those summaries. It may also get stuck: then it keeps all later WAL in {@code pg_wal}, and a promotion ends with "WAL summarization is not progressing". Seen with PostgreSQL 17.2 and 17.11, in two cases:
  *
  * <ul>
  *   <li>Recovery goes from one timeline to another. The summarizer wants the last segment of the old timeline under that timeline's name,
@@ -16,18 +33,25 @@ import java.util.List;
  */
 public record SummarizerSetting(List<ServerSetting> settings, List<String> notes) {
     private static final String NAME = "summarize_wal";
+
+    /** PostgreSQL ignores this setting, and ALTER SYSTEM keeps it. It says what comes after the pause: {@code on}, or {@code reset} if that is not known. */
+    private static final String LATER = "tidemark.summarize_wal_later";
+
+    private static final Set<String> OFF = Set.of("off", "false", "no", "0");
     /** Earlier servers refuse the setting. */
     private static final int SINCE = 17;
 
     /** Whether a restore knows all configuration files that the server will read. */
-    public enum Files {
+    public enum Known {
         ALL_KNOWN,
         SOME_UNKNOWN
     }
 
     /** Whether a recovery is one of those cases. */
     public enum Recovery {
+        /** That of a standby, whose backups may use the summaries. */
         HARMLESS,
+        ENDS_WITH_A_PROMOTION,
         STOPS_THE_SUMMARIZER
     }
 
@@ -35,17 +59,65 @@ public record SummarizerSetting(List<ServerSetting> settings, List<String> notes
      * @param postgres the major version
      * @param configuration the configuration files that are known; later ones override earlier ones
      */
-    public static SummarizerSetting of(int postgres, Recovery recovery, List<String> configuration, Files files) {
+    public static SummarizerSetting of(int postgres, Recovery recovery, List<String> configuration, Known files) {
         String value = AutoConf.line(NAME, configuration).map(AutoConf::value).orElse(null);
-        if (postgres < SINCE || recovery == Recovery.HARMLESS || value == null && files == Files.ALL_KNOWN) {
+        boolean isOn = value != null && !OFF.contains(value.toLowerCase(Locale.ROOT));
+        boolean mayGetStuck =
+                recovery == Recovery.STOPS_THE_SUMMARIZER && (value != null || files == Known.SOME_UNKNOWN);
+        if (postgres < SINCE || !mayGetStuck && !(isOn && recovery == Recovery.ENDS_WITH_A_PROMOTION)) {
             return new SummarizerSetting(List.of(), List.of());
         }
-        return new SummarizerSetting(
-                List.of(new ServerSetting(NAME, "off")),
-                "off".equals(value)
-                        ? List.of()
-                        : List.of(
-                                "summarize_wal is set to off, because PostgreSQL's summarizer would get stuck at a timeline switch of this recovery."
-                                        + " If you use it, switch it on again when pg_wal has only segments of the server's new timeline"));
+        ServerSetting off = new ServerSetting(NAME, "off");
+        return value != null && !isOn
+                ? new SummarizerSetting(List.of(off), List.of())
+                : new SummarizerSetting(
+                        List.of(off, new ServerSetting(LATER, isOn ? "on" : "reset")),
+                        List.of(
+                                "summarize_wal is off for this recovery. Tidemark's daemon switches it on again when pg_wal has only segments of"
+                                        + " the server's new timeline, which " + LATER + " tells it"));
+    }
+
+    /** Ends the pause in a running server if that is safe, and returns whether it has. Blocks. */
+    public static boolean resume(Path dataDirectory) throws IOException {
+        Path file = RestoredPaths.AUTO_CONF.under(dataDirectory);
+        String later = Files.exists(file)
+                ? AutoConf.line(LATER, List.of(WholeFile.SETTINGS.text(file)))
+                        .map(AutoConf::value)
+                        .orElse(null)
+                : null;
+        Long server = later == null ? null : RunningServer.on(dataDirectory).orElse(null);
+        if (server == null || !isSafe(dataDirectory)) {
+            return false;
+        }
+        String last = "on".equals(later) ? new ServerSetting(NAME, "on").line() + "\n" : "";
+        AutoConfFile.change(
+                dataDirectory,
+                text -> AutoConf.line(LATER, List.of(text)).isEmpty()
+                        ? text
+                        : text.lines()
+                                        .filter(line -> !Set.of(NAME, LATER).contains(AutoConf.name(line)))
+                                        .collect(Collectors.joining("\n", "", "\n"))
+                                + last);
+        return ShortProgram.answer(List.of("sh", "-c", "kill -s HUP \"$0\"", server.toString()), Map.of())
+                .isPresent();
+    }
+
+    /** The summarizer begins with the oldest segment. From there on, it must need no other timeline than the server's last one. */
+    private static boolean isSafe(Path dataDirectory) throws IOException {
+        if (Files.exists(RestoredPaths.RECOVERY_SIGNAL.under(dataDirectory))
+                || PostmasterPid.ifReadable(dataDirectory)
+                        .filter(PostmasterPid::isReady)
+                        .isEmpty()) {
+            return false;
+        }
+        try (Stream<Path> all = Files.list(dataDirectory.resolve("pg_wal"))) {
+            List<WalFileName> names = all.flatMap(one -> WalFileName.parse(String.valueOf(one.getFileName())).stream())
+                    .toList();
+            Optional<TimelineId> last =
+                    names.stream().map(WalFileName::timeline).max(Comparator.naturalOrder());
+            return names.stream()
+                    .filter(WalFileName.Segment.class::isInstance)
+                    .allMatch(segment -> last.equals(Optional.of(segment.timeline())));
+        }
     }
 }

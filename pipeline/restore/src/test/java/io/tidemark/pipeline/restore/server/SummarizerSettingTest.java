@@ -16,18 +16,25 @@ final class SummarizerSettingTest {
         "17, #summarize_wal = on, ALL_KNOWN, STOPS_THE_SUMMARIZER, 0, 0",
         "17, port = 5432, SOME_UNKNOWN, STOPS_THE_SUMMARIZER, 1, 1",
         "17, port = 5432, SOME_UNKNOWN, HARMLESS, 0, 0",
-        "16, port = 5432, SOME_UNKNOWN, STOPS_THE_SUMMARIZER, 0, 0"
+        "16, port = 5432, SOME_UNKNOWN, STOPS_THE_SUMMARIZER, 0, 0",
+        "17, summarize_wal = true, ALL_KNOWN, ENDS_WITH_A_PROMOTION, 1, 1",
+        "17, summarize_wal = off, ALL_KNOWN, ENDS_WITH_A_PROMOTION, 0, 0",
+        "17, port = 5432, SOME_UNKNOWN, ENDS_WITH_A_PROMOTION, 0, 0"
     })
-    void summarizer_isSwitchedOff_onlyWhereItMayBeOnAndWouldGetStuck(
+    void summarizer_isSwitchedOff_whereItWouldGetStuckOrSlowTheReplay(
             int postgres,
             String line,
-            SummarizerSetting.Files files,
+            SummarizerSetting.Known files,
             SummarizerSetting.Recovery recovery,
             int settings,
             int notes) {
         SummarizerSetting found = SummarizerSetting.of(postgres, recovery, List.of(line + "\n"), files);
 
         assertThat(found.settings())
+                .filteredOn(setting -> setting.name().equals("tidemark.summarize_wal_later"))
+                .hasSize(notes);
+        assertThat(found.settings())
+                .filteredOn(setting -> setting.name().equals("summarize_wal"))
                 .hasSize(settings)
                 .allMatch(setting -> setting.line().equals("summarize_wal = 'off'"));
         assertThat(found.notes()).hasSize(notes);
