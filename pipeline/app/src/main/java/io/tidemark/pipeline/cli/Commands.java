@@ -18,6 +18,7 @@ import io.tidemark.pipeline.cli.daemon.CnpgCommand;
 import io.tidemark.pipeline.cli.daemon.DaemonCommand;
 import io.tidemark.pipeline.cli.daemon.NotifyCommand;
 import io.tidemark.pipeline.cli.daemon.ScheduledBackupCommand;
+import io.tidemark.pipeline.cli.daemon.WithOwnDaemon;
 import io.tidemark.pipeline.cli.info.InfoCommand;
 import io.tidemark.pipeline.cli.info.TimelineCommand;
 import io.tidemark.pipeline.cli.keys.KeysCommand;
@@ -153,7 +154,8 @@ public final class Commands {
             }
             requireKnownCommand(result);
             RootCommand root = (RootCommand) line.getCommandSpec().userObject();
-            Verb verb = verb(result, asked);
+            Verb named = verb(result, asked);
+            Verb verb = named.recovers() ? new WithOwnDaemon(named) : named;
             boolean isForAFile =
                     isAnswered(asked) && !result.matchedPositionals().isEmpty();
             return new Invocation(

@@ -79,8 +79,7 @@ public final class BackgroundStart {
         try {
             String whyNot = whyNot(dataDirectory);
             if (whyNot == null) {
-                places.get(0).make();
-                touch(places.get(0).lastStart());
+                announce(places.get(0), clock);
                 run();
             } else {
                 events.report(Event.of(DaemonEvent.NOT_STARTED).with("why", whyNot));
@@ -88,6 +87,15 @@ public final class BackgroundStart {
         } catch (IOException | TidemarkException e) {
             reportFailure(events, e);
         }
+    }
+
+    /** Tells other commands that this process is about to be the daemon, so that they start none. Returns false if one is running. Blocks. */
+    public static boolean announceOwn(List<SocketPlace> places, Clock clock) throws IOException {
+        if (places.stream().anyMatch(place -> DaemonLock.holder(place) != null)) {
+            return false;
+        }
+        announce(places.get(0), clock);
+        return true;
     }
 
     /** Returns whether a daemon was started a moment ago, so that it will answer the next call or one soon after. Blocks. */
@@ -143,7 +151,9 @@ public final class BackgroundStart {
         }
     }
 
-    private void touch(Path file) throws IOException {
+    private static void announce(SocketPlace place, Clock clock) throws IOException {
+        place.make();
+        Path file = place.lastStart();
         if (!Files.exists(file)) {
             Files.write(file, new byte[0]);
         }

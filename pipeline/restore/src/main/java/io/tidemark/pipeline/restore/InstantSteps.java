@@ -7,6 +7,7 @@ import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.repository.filling.FillingDirectory;
 import io.tidemark.pipeline.repository.filling.FillingRecord;
 import io.tidemark.pipeline.restore.directory.TargetDirectory;
+import io.tidemark.pipeline.restore.filling.EarlyFiller;
 import io.tidemark.pipeline.restore.filling.FillingClaims;
 import io.tidemark.pipeline.restore.filling.FillingOperation;
 import io.tidemark.pipeline.restore.instant.FileSystemProgram;
@@ -135,13 +136,11 @@ final class InstantSteps {
                 claims.opening());
     }
 
-    /** Mounts the files of an instant recovery, so that its server can start. */
-    void mount(RestorePlan plan) {
-        InstantRecovery instant = plan.request().destination().instant();
-        if (instant != null) {
-            var unused = new FillingOperation(
-                            site, plan.directory(), new FileSystemProgram(instant.program()), record -> claims)
-                    .resume();
-        }
+    /** Mounts the files of an instant recovery, so that its server can start. The caller closes the result when the server is open. */
+    Optional<EarlyFiller> mount(RestorePlan plan) {
+        return Optional.ofNullable(plan.request().destination().instant())
+                .map(instant -> new FillingOperation(
+                                site, plan.directory(), new FileSystemProgram(instant.program()), record -> claims)
+                        .begin());
     }
 }

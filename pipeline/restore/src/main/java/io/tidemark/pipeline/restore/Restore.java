@@ -11,6 +11,7 @@ import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.base.hint.OwnCommand;
 import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.restore.files.RangeReading;
+import io.tidemark.pipeline.restore.filling.EarlyFiller;
 import io.tidemark.pipeline.restore.plan.PatroniSigns;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.replace.OldWalCheck;
@@ -28,6 +29,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -49,6 +51,7 @@ public final class Restore implements AutoCloseable {
     private final @Nullable Refresh refresh;
     private final List<Objection> objections = new ArrayList<>();
     private final Set<Objection> accepted = new HashSet<>();
+    private @Nullable EarlyFiller filler;
 
     /**
      * @param point null unless the order names a statement
@@ -185,7 +188,7 @@ public final class Restore implements AutoCloseable {
         if (order.takesOver()) {
             new OldHost(done.plan()).requireStillSilent();
         }
-        instant.mount(done.plan());
+        filler = instant.mount(done.plan()).orElse(null);
         return done.with(SERVER.of(notes));
     }
 
@@ -292,9 +295,12 @@ public final class Restore implements AutoCloseable {
 
     @Override
     public void close() {
-        sources.close();
-        if (site != configured) {
-            site.close();
+        try (sources) {
+            Optional.ofNullable(filler).ifPresent(EarlyFiller::close);
+        } finally {
+            if (site != configured) {
+                site.close();
+            }
         }
     }
 }

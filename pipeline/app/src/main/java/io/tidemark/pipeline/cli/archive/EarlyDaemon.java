@@ -19,8 +19,8 @@ import java.util.List;
 import reactor.core.publisher.Mono;
 
 /**
- * Starts the daemon while a restore writes its files, and lets it fetch the first segments. Replay then need not wait for Java. If anything fails
- * here, the server's first call does the same work.
+ * Lets the daemon fetch the first segments while a restore writes its files. That daemon is mostly the restore's own process; otherwise one is
+ * started. If anything fails here, the server's first call does the same work.
  */
 public final class EarlyDaemon {
     /** Comes after the words of archive-get in such a call, and before the system, the segment size and the major version. */

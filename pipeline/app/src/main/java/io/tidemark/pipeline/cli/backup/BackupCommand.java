@@ -59,6 +59,12 @@ public final class BackupCommand implements Verb {
     boolean full;
 
     @Option(
+            names = "--extra",
+            description =
+                    "Take a backup that only shortens a recovery: it counts for no rule of retention, and expires after a day.")
+    boolean extra;
+
+    @Option(
             names = "--checkpoint",
             paramLabel = "spread|fast",
             description = "How the server writes the checkpoint from which the backup begins (backup.checkpoint).")
@@ -143,7 +149,7 @@ public final class BackupCommand implements Verb {
                     opened.all(),
                     TemporaryDirectory.forLargeFiles(),
                     new BackupOperation.Options(
-                            full ? BackupKind.FULL : BackupKind.INCREMENTAL,
+                            full ? BackupKind.FULL : extra ? BackupKind.EXTRA : BackupKind.INCREMENTAL,
                             null,
                             force ? BackupParts.Rivals.IGNORED : BackupParts.Rivals.RESPECTED,
                             note == null ? "" : note,
@@ -206,6 +212,9 @@ public final class BackupCommand implements Verb {
     }
 
     private void requireFitting() {
+        if (full && extra) {
+            throw new UsageError("--extra cannot be used with --full: an extra backup is always incremental");
+        }
         if (note != null) {
             requireNote(note);
         }

@@ -24,6 +24,11 @@ public interface Verb {
      */
     ExitCode run(CommandContext context);
 
+    /** Whether it starts a server that recovers. Its process then fetches the WAL itself, unless a daemon is running. */
+    default boolean recovers() {
+        return false;
+    }
+
     /** Returns how much longer than other commands this one may clean up after an interrupt, before the process ends. */
     default Duration timeToCleanUp() {
         return Duration.ZERO;

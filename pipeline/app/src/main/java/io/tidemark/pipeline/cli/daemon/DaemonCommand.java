@@ -55,7 +55,7 @@ public final class DaemonCommand implements Verb {
 
         FileThreads threads = new FileThreads("daemon");
         Daemon daemon = new Daemon(
-                setup(context),
+                setup(kind(), context),
                 work,
                 threads,
                 threads,
@@ -71,12 +71,12 @@ public final class DaemonCommand implements Verb {
         return background ? Kind.BACKGROUND : Kind.SERVICE;
     }
 
-    private DaemonSetup setup(CommandContext context) {
+    static DaemonSetup setup(Kind kind, CommandContext context) {
         Map<String, String> environment = System.getenv();
         GlobalOptions options = context.options();
         Path directory = context.workingDirectory();
         return new DaemonSetup(
-                kind(),
+                kind,
                 SocketPlace.allOfThisProcess(environment),
                 context.installation().libraries(),
                 ConfigurationReader.file(options.config(), environment, directory),
@@ -84,7 +84,7 @@ public final class DaemonCommand implements Verb {
                 environment);
     }
 
-    EffectiveConfiguration read(CommandContext context) {
+    static EffectiveConfiguration read(CommandContext context) {
         GlobalOptions options = context.options();
         return ConfigurationReader.read(options.config(), options.set(), System.getenv(), context.workingDirectory());
     }

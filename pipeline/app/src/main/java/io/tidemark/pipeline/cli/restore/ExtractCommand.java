@@ -116,6 +116,11 @@ public final class ExtractCommand implements Verb {
     }
 
     @Override
+    public boolean recovers() {
+        return !dumping.dryRun;
+    }
+
+    @Override
     public ExitCode run(CommandContext context) {
         List<WantedName> schemas = dumping.namedSchemas();
         List<WantedName> names = tables.stream()

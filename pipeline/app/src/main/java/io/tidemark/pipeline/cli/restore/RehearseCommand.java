@@ -80,6 +80,11 @@ public final class RehearseCommand implements Verb {
     }
 
     @Override
+    public boolean recovers() {
+        return true;
+    }
+
+    @Override
     public ExitCode run(CommandContext context) {
         RehearsalRules rules = asked.rules(context, depth());
         List<SqlCheck> checks = new ArrayList<>();

@@ -185,6 +185,11 @@ public final class RestoreCommand implements Verb, GroupedOptions {
         }
     }
 
+    @Override
+    public boolean recovers() {
+        return !dryRun && (starting.start || instant.isAsked || takeOver);
+    }
+
     private OwnCommand typed() {
         return spec == null
                 ? OwnCommand.NONE

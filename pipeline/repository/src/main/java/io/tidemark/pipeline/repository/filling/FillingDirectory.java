@@ -68,6 +68,11 @@ public record FillingDirectory(Path dataDirectory) {
         return Path.of("/proc", Long.toString(process), "cwd", "socket");
     }
 
+    /** Returns the file that exists while the process of the restore delivers the pages itself. */
+    public Path earlyFiller() {
+        return path().resolve("early-filler");
+    }
+
     public Path log() {
         return dataDirectory.resolve(LOG);
     }

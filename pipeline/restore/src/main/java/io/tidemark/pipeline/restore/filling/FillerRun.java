@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import reactor.core.publisher.Mono;
 
@@ -33,7 +34,8 @@ record FillerRun(Site site, FillingDirectory filling, Function<FillingRecord, Fi
     /** Returns when all pages are here. Saves a failure for the status. Blocks. */
     void run() throws IOException {
         try {
-            fill(filling.record());
+            FillingRecord record = filling.record();
+            fill(record, claims -> claims.claimInAll(record.claim(), filling.dataDirectory()));
         } catch (TidemarkException failure) {
             // The cause of an outage is saved already, and says more than this failure.
             FillingTrouble known = filling.trouble();
@@ -43,7 +45,12 @@ record FillerRun(Site site, FillingDirectory filling, Function<FillingRecord, Fi
         }
     }
 
-    private void fill(FillingRecord record) throws IOException {
+    /** Only delivers, and leaves the claims and the status to a filler that comes later. Blocks. */
+    void deliver() throws IOException {
+        fill(filling.record(), claims -> {});
+    }
+
+    private void fill(FillingRecord record, Consumer<FillingClaims> claiming) throws IOException {
         FillingClaims claims = repositories.apply(record);
         Site configured = claims.site();
         List<Repository> opened = new CopyOnWriteArrayList<>();
@@ -68,7 +75,7 @@ record FillerRun(Site site, FillingDirectory filling, Function<FillingRecord, Fi
             // steps end first.
             awaitDone(Mono.when(
                             sequential(() -> {
-                                claims.claimInAll(record.claim(), filling.dataDirectory());
+                                claiming.accept(claims);
                                 return true;
                             }),
                             sequential(() -> {

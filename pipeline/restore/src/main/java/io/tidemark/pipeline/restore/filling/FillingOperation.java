@@ -144,6 +144,18 @@ public final class FillingOperation {
 
     /** Mounts again after a crash or a reboot, unless the filling runs or has ended. Returns what the user should know. */
     public List<String> resume() {
+        return resume(fillerCommand(site));
+    }
+
+    /** Mounts for a restore whose process stays until the server is open, and delivers the pages meanwhile. */
+    public EarlyFiller begin() {
+        EarlyFiller early = new EarlyFiller(new FillerRun(site, filling, repositories));
+        changing(() -> resume(early.announce(fillerCommand(site))));
+        early.start();
+        return early;
+    }
+
+    private List<String> resume(List<String> filler) {
         return changing(() -> {
             if (!filling.exists()) {
                 // The filler of Tidemark 1.3.0 has left them as they were.
@@ -174,7 +186,7 @@ public final class FillingOperation {
             program.obstacle().ifPresent(why -> {
                 throw new RefusedForSafety("the files of '" + filling.dataDirectory() + "' cannot be mounted: " + why);
             });
-            return Stream.of(program.start(filling, fillerCommand(site)))
+            return Stream.of(program.start(filling, filler))
                     .filter(said -> !said.isEmpty())
                     .toList();
         });

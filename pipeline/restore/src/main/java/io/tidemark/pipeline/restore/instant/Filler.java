@@ -42,6 +42,9 @@ public final class Filler {
     /** After this time without a repository the filler ends. The next one reads the configuration and the certificates again. */
     private static final Duration LONGEST_OUTAGE = Duration.ofMinutes(2);
 
+    /** After this time, the filler takes the reads of the server although no repository has answered. */
+    private static final Duration LONGEST_START = Duration.ofSeconds(5);
+
     private static final Duration AFTER_OUTAGE = Duration.ofSeconds(1);
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
 
@@ -88,7 +91,12 @@ public final class Filler {
                             .publishOn(means.files())
                             .doOnNext(opened -> troubles.none())
                             .then(Mono.never()),
-                    sequential(this::listen).then(),
+                    // An earlier filler goes on until this one listens.
+                    sources.prepare()
+                            .then()
+                            .timeout(LONGEST_START, Mono.empty(), means.files())
+                            .then(sequential(this::listen))
+                            .then(),
                     sequential(this::fillAll).then(Mono.never())));
         } catch (UncheckedIOException gone) {
             // The file system ends by itself once it is unmounted.
