@@ -46,6 +46,7 @@ nav:
   - Operate:
       - operate/backup.md
       - operate/schedules.md
+      - operate/recovery-time.md
       - Retention: operate/expiry.md
       - operate/receive.md
       - operate/repositories.md

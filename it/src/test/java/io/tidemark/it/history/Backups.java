@@ -67,6 +67,17 @@ final class Backups {
         return words;
     }
 
+    /** Takes two extra backups. Later steps restore from them, and let them expire. */
+    static void extra(History history) throws IOException, SQLException {
+        for (int i = 0; i < 2; i++) {
+            Writes.rows(history);
+            List<String> words = words(history, history.production().server());
+            words.remove("--full");
+            words.add("--extra");
+            record(history, history.must(words));
+        }
+    }
+
     static void byJavaApi(History history) throws IOException {
         JavaPrograms programs = new JavaPrograms(history.production().cluster());
         String label = programs.call(

@@ -1,5 +1,7 @@
 package io.tidemark.it.history;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.tidemark.it.cluster.AskedSeeds;
 import io.tidemark.it.cluster.Effort;
 import io.tidemark.it.cluster.TestEnvironment;
@@ -7,6 +9,7 @@ import io.tidemark.it.s3.S3Servers;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -160,6 +163,24 @@ final class HistoryTest {
             Accidents.promote(history);
             for (Step.Action step : steps) {
                 step.run(history);
+            }
+        });
+    }
+
+    /** After a promotion, and over three weeks in which they must go. */
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seedsOfRescues")
+    void extraBackups_giveTheRightRows_pushNoOtherOut_andExpire(long seed) throws Exception {
+        brief.run(seed, Layout.drawn(Histories.random(seed)).withSummaries(), history -> {
+            Set<String> scheduled = Promises.of(history).backupsIn("first");
+            Step.EXTRA_BACKUPS.run(history);
+            Step.PROMOTE.run(history);
+            Step.EXTRA_BACKUPS.run(history);
+            Step.EXPIRE.run(history);
+            assertThat(Promises.of(history).backupsIn("first")).hasSize(5).containsAll(scheduled);
+            Step.RESTORE_COPY.run(history);
+            if (Weeks.mayPass(history)) {
+                Step.WEEKS_PASS.run(history);
             }
         });
     }

@@ -20,6 +20,7 @@ enum Step {
     TENANT_WORKS(6, history -> history.layout().encrypted(), Tenants::work),
     TENANT_LEAVES(5, Tenants::exist, Tenants::leave),
     BACKUP(4, history -> true, Backups::online),
+    EXTRA_BACKUPS(3, History::isHealthy, Backups::extra),
     BACKUP_WITHOUT_A_PART(1, History::isHealthy, Parts::loseOne),
     BACKUP_OF_A_HARMED_TABLE(2, Parts::areReadable, Parts::harmTable),
     CRASH_AFTER_FREEZING(1, Parts::areReadable, Parts::crashAfterFreezing),
@@ -86,7 +87,7 @@ enum Step {
         return switch (this) {
             case UPGRADE, UPGRADE_AND_ROLL_BACK -> 4;
             case WEEKS_PASS, REFRESH_STAGING, RESET_WAL, CLONE, CRASH_AFTER_FREEZING -> 3;
-            case LARGE_COMMIT, BACKUP_OF_A_HARMED_TABLE, UNDO_BATCH_JOB -> 2;
+            case LARGE_COMMIT, EXTRA_BACKUPS, BACKUP_OF_A_HARMED_TABLE, UNDO_BATCH_JOB -> 2;
             default -> 1;
         };
     }

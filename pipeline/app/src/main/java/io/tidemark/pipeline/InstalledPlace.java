@@ -4,8 +4,6 @@ import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.base.host.Installation;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Finds the launcher that has started this program, and its jars. In an installation they are in {@code lib/} beside {@code
@@ -23,14 +21,9 @@ final class InstalledPlace {
             throw new UsageError("this command needs to know its launcher: start it with bin/tidemark");
         }
         Path launcher = Path.of(said);
-        List<Path> libraries = Stream.of("../../lib", "../../../pipeline/target/tidemark/lib")
-                .map(place -> launcher.resolve(place).normalize())
-                .toList();
-        return libraries.stream()
-                .filter(Files::isDirectory)
-                .findFirst()
+        return Installation.librariesOf(launcher)
                 .map(place -> new Installation(lasting(launcher), place))
-                .orElseThrow(() -> new UsageError("no jars at any of " + libraries));
+                .orElseThrow(() -> new UsageError("no jars belong to " + launcher));
     }
 
     /**

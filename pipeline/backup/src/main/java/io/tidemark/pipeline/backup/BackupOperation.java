@@ -377,7 +377,7 @@ public final class BackupOperation {
         List<Expired> expiry = new ArrayList<>();
         for (Bookkeeping one : books) {
             Repository repository = one.repository();
-            if (result.isSound() && (expire.isSet(repository.name()) || one.hasExpiredByLabel())) {
+            if (result.isSound() && (expire.isSet(repository.name()) || one.expiresWithoutRules())) {
                 try {
                     one.prepareExpiry(site, readBack);
                     expiry.add(new Expired(repository.name(), expire.run(one, null, RunMode.APPLY), null));

@@ -13,6 +13,7 @@ import io.tidemark.pipeline.base.config.RepositoryPlace;
 import io.tidemark.pipeline.base.config.RepositorySettings;
 import io.tidemark.pipeline.base.config.TdeSettings;
 import io.tidemark.pipeline.base.failure.TidemarkException;
+import io.tidemark.pipeline.check.health.RecoveryTime;
 import io.tidemark.pipeline.check.host.CertificatesProbe;
 import io.tidemark.pipeline.check.host.ConfigurationProbe;
 import io.tidemark.pipeline.check.host.DataDirectoryProbe;
@@ -292,7 +293,8 @@ public final class CheckOperation {
                         new UnstoredAge(site, cluster)::oldest,
                         Mono.delay(patience(), site.cpu()).cache(),
                         site.clock(),
-                        new FirstBackup(site, cluster).state()));
+                        new FirstBackup(site, cluster).state(),
+                        RecoveryTime.Way.onThisHost(cluster)));
         for (CheckedRepository repository : repositories) {
             run.add(
                     "store",

@@ -11,6 +11,7 @@ import io.tidemark.pipeline.base.config.RepositoryPlace;
 import io.tidemark.pipeline.base.failure.DeadlinePassed;
 import io.tidemark.pipeline.check.health.Health;
 import io.tidemark.pipeline.check.health.Observation;
+import io.tidemark.pipeline.check.health.RecoveryTime;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Probe;
 import io.tidemark.pipeline.check.probe.ProbeReport;
@@ -45,7 +46,8 @@ record HealthProbe(
         Function<List<Observation.Repository>, Mono<Observation.Unstored>> unstored,
         Mono<?> timeUp,
         Clock clock,
-        FirstBackup.State firstBackup)
+        FirstBackup.State firstBackup,
+        RecoveryTime.Way quickest)
         implements Probe {
     @Override
     public void examine(ProbeReport report) {
@@ -65,7 +67,8 @@ record HealthProbe(
                 seen.getT2(),
                 commits,
                 List.of(),
-                firstBackup));
+                firstBackup,
+                quickest));
         // If the server has answered, the probe of its archive_mode says more.
         boolean isAsked = seen.getT1().archiver() != null;
         all.stream()

@@ -12,6 +12,7 @@ import io.tidemark.pipeline.base.failure.StoreFailed;
 import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.check.health.Health;
 import io.tidemark.pipeline.check.health.Observation;
+import io.tidemark.pipeline.check.health.RecoveryTime;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
 import io.tidemark.pipeline.repository.catalog.Repository;
@@ -161,7 +162,8 @@ public record InfoOperation(Site site, ClusterSettings cluster, List<RepositoryS
                 seen,
                 unstored,
                 List.of(),
-                new FirstBackup(site, cluster).state()));
+                new FirstBackup(site, cluster).state(),
+                RecoveryTime.Way.onThisHost(cluster)));
     }
 
     private @Nullable LocalSystem local() {

@@ -4,6 +4,7 @@ import static io.tidemark.pipeline.base.control.Await.awaitList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.pipeline.base.config.ClusterSettings;
+import io.tidemark.pipeline.check.health.RecoveryTime;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Probe;
 import io.tidemark.pipeline.check.store.CheckedRepository;
@@ -47,7 +48,8 @@ public final class Probing {
                                 any -> Mono.empty(),
                                 Mono.never(),
                                 Clock.fixed(now, ZoneOffset.UTC),
-                                FirstBackup.State.DUE))
+                                FirstBackup.State.DUE,
+                                RecoveryTime.Way.ORDINARY))
                 .stream()
                 .filter(finding -> finding.probe().equals(line))
                 .toList();

@@ -20,6 +20,7 @@ import io.tidemark.pipeline.daemon.service.KeysAhead;
 import io.tidemark.pipeline.daemon.service.OtherServices;
 import io.tidemark.pipeline.daemon.service.Receivers;
 import io.tidemark.pipeline.daemon.service.Service;
+import io.tidemark.pipeline.daemon.service.Summarizers;
 import io.tidemark.pipeline.runtime.Engine;
 import io.tidemark.pipeline.runtime.Occasion;
 import io.tidemark.pipeline.runtime.Site;
@@ -57,6 +58,7 @@ final class ServedWork implements DaemonWork {
     private final Notifications notifications;
 
     private final Disposable.Swap keysAhead = Disposables.swap();
+    private final Disposable.Swap summarizers = Disposables.swap();
 
     private volatile @Nullable Served served;
 
@@ -78,7 +80,8 @@ final class ServedWork implements DaemonWork {
         this.looking = metrics.start(engine.files());
         this.notifications = new Notifications(metrics::now, events);
         this.port = kind == Kind.SERVICE ? new MetricsPort(metrics, events, engine.files()) : null;
-        this.schedules = kind == Kind.SERVICE ? new ScheduledJobs(engine, backup, metrics.counting(notes)) : null;
+        this.schedules =
+                kind == Kind.SERVICE ? new ScheduledJobs(engine, backup, metrics::now, metrics.counting(notes)) : null;
         if (schedules != null) {
             metrics.tell(schedules);
         }
@@ -101,6 +104,7 @@ final class ServedWork implements DaemonWork {
             notifications.follow(next.site());
         }
         keysAhead.update(KeysAhead.start(next.site()));
+        summarizers.update(Summarizers.watch(next.site()));
         Served now = served;
         if (now == null) {
             InForce<Service> first = new InForce<>(next);
@@ -166,6 +170,7 @@ final class ServedWork implements DaemonWork {
     public Mono<Void> end() {
         looking.dispose();
         keysAhead.dispose();
+        summarizers.dispose();
         if (port != null) {
             port.dispose();
         }

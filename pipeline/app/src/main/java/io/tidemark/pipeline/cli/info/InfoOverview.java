@@ -11,6 +11,7 @@ import io.tidemark.pipeline.repository.catalog.holdings.RootInfo.Backup;
 import io.tidemark.pipeline.repository.catalog.holdings.RootInfo.State;
 import io.tidemark.pipeline.repository.catalog.holdings.RootInfo.Timeline;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.repository.catalog.manifest.BackupKind;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.repository.catalog.pack.LiveBytes;
 import io.tidemark.pipeline.runtime.report.Printable;
@@ -108,6 +109,7 @@ final class InfoOverview {
         if (backup.claimed()) {
             return (backup.held() ? "held, " : "") + "claimed by an instant recovery";
         }
-        return backup.held() ? "held" : backup.expiring() == null ? "" : "expired";
+        boolean isExtra = backup.header() != null && backup.header().backup() == BackupKind.EXTRA;
+        return backup.held() ? "held" : backup.expiring() != null ? "expired" : isExtra ? "extra" : "";
     }
 }

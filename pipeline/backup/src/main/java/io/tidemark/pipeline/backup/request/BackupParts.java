@@ -30,7 +30,7 @@ import reactor.core.scheduler.Scheduler;
  * What every backup needs: repositories, settings, and the tools of the process.
  *
  * @param targets the repositories, at least one, all of the same cluster
- * @param wanted a full backup, or an incremental one if there is an earlier backup to build on
+ * @param wanted a full backup, or an incremental or an extra one if there is an earlier backup to build on
  * @param claim what this backup tells others, so that a cluster has only one backup at a time
  * @param pageDigests makes page digests under the cluster's keyset; called once a thread
  * @param tde gives access to the keys of a cluster that pg_tde encrypts

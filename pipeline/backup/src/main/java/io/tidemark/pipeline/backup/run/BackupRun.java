@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.backup.run;
 
+import java.util.concurrent.ConcurrentHashMap;
 import static io.tidemark.pipeline.base.control.Await.await;
 import static io.tidemark.pipeline.base.control.Await.awaitCleanUp;
 import static io.tidemark.pipeline.base.control.Await.awaitDone;
@@ -83,7 +84,7 @@ public final class BackupRun implements AutoCloseable {
     private final ListedPacks listed;
     private final EntryFindings findings;
     private final ClusterGuard guard;
-    private volatile Map<String, String> notes = Map.of();
+    private final Map<String, String> notes = new ConcurrentHashMap<>();
     private EarlierPages earlier = EarlierPages.none("");
     private CompletableFuture<@Nullable Baseline> baseline = new CompletableFuture<>();
 
@@ -189,7 +190,7 @@ public final class BackupRun implements AutoCloseable {
     private BackupResult result(ClusterSource.End end, Footer footer, ClusterGuard.Lacks lacks, Instant began) {
         FinalCheck check = end.check();
         return new BackupResult(
-                check.header().on(earlier.parent()),
+                check.header().on(earlier.parent(), parts.wanted()),
                 earlier.whyFull(),
                 footer,
                 storedBytes(),
@@ -230,7 +231,7 @@ public final class BackupRun implements AutoCloseable {
 
     /** Adds fields to the metadata of the manifest, for the next backup. */
     public void note(Map<String, String> fields) {
-        notes = Map.copyOf(fields);
+        notes.putAll(fields);
     }
 
     /** Renews the intent where it is old, so that this backup still counts as running. */
@@ -297,7 +298,7 @@ public final class BackupRun implements AutoCloseable {
     private ManifestBuilder.Made manifest(FinalCheck check) throws IOException {
         try (ZstdCompressCtx zstd = Compress.newContext(settings.level())) {
             ManifestBuilder builder = new ManifestBuilder(spill, zstd);
-            Header header = check.header().on(earlier.parent());
+            Header header = check.header().on(earlier.parent(), parts.wanted());
             builder.line(header);
             List<ManifestLine.Pack> used = usedPacks();
             for (ManifestLine.Pack pack : used) {

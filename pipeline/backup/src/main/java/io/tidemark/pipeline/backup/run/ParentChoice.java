@@ -60,7 +60,7 @@ record ParentChoice(BackupParts parts, TargetSet targets, Intents intents, Backe
         }
         return parts.wanted() == BackupKind.FULL
                 ? search.searchForFull(start.now())
-                : search.search(start.now(), start.checked());
+                : search.search(parts.wanted(), start.now(), start.checked());
     }
 
     /**

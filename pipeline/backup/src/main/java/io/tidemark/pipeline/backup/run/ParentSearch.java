@@ -16,6 +16,7 @@ import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.repository.catalog.manifest.BackupFormat;
+import io.tidemark.pipeline.repository.catalog.manifest.BackupKind;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestReader;
@@ -76,8 +77,9 @@ final class ParentSearch {
      * @param now interrupted backups of the last days before this time are continued
      * @param historyStored completes when the repositories have the history file of the cluster's timeline
      */
-    Mono<EarlierPages> search(Instant now, Mono<Void> historyStored) {
+    Mono<EarlierPages> search(BackupKind wanted, Instant now, Mono<Void> historyStored) {
         return sequential(new Inventory(first, origin.system())::readKeptBackups)
+                .map(headers -> ParentCandidates.of(headers, wanted, now))
                 .delayUntil(headers -> historyStored)
                 .flatMap(headers -> headers.isEmpty()
                         ? Mono.just(EarlierPages.none("there is no earlier backup"))

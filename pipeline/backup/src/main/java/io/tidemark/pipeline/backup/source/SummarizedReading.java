@@ -17,14 +17,17 @@ import io.tidemark.pipeline.base.failure.SystemWords;
 import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.repository.catalog.layout.Node;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.repository.catalog.manifest.BackupKind;
 import io.tidemark.pipeline.repository.catalog.manifest.FileState;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.repository.catalog.manifest.RelationSegment;
 import io.tidemark.pipeline.repository.catalog.sealed.Facts;
+import io.tidemark.pipeline.repository.catalog.text.UtcTime;
 import io.tidemark.sinks.StoreException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.BitSet;
 import java.util.Map;
 import java.util.Optional;
@@ -45,6 +48,12 @@ final class SummarizedReading {
     private static final String STARTED = "serverStarted";
 
     private static final String SUMMARY = "walSummary";
+    /** When the last backup in the row of parents began that has compared the pages. */
+    private static final String COMPARED = "compared";
+
+    /** A scheduled backup compares after this time. It is a bit less than a week, so that a weekly schedule never just misses it. */
+    private static final Duration LONGEST_TRUST = Duration.ofHours(7 * 24 - 6);
+
     /** An idle summarizer sleeps for up to 30 seconds. */
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
@@ -79,7 +88,13 @@ final class SummarizedReading {
         SummaryDirectory summaries = new SummaryDirectory(dataDirectory, server.timeline());
         return onFiles(this::requireSummarizer)
                 .then(identity(summaries, start))
-                .doOnNext(identity -> run.note(Map.of(STARTED, server.started().toString(), SUMMARY, identity)))
+                .doOnNext(identity -> run.note(Map.of(
+                        STARTED,
+                        server.started().toString(),
+                        SUMMARY,
+                        identity,
+                        COMPARED,
+                        UtcTime.format(parts.clock().instant()))))
                 .then(onFiles(() -> parent(start)))
                 .flatMap(parent -> run.targets()
                         .remaining()
@@ -139,7 +154,9 @@ final class SummarizedReading {
         return parent;
     }
 
-    private ChangedBlocks since(ManifestLine.Header parent, Facts facts, SummaryDirectory summaries, Lsn start)
+    /** Returns null if it is time to check what the summaries have said so far. */
+    private @Nullable ChangedBlocks since(
+            ManifestLine.Header parent, Facts facts, SummaryDirectory summaries, Lsn start)
             throws IOException, UnusableSummaries {
         require(facts.text(SUMMARY).isPresent(), "the parent backup was taken without summaries");
         require(
@@ -152,7 +169,17 @@ final class SummarizedReading {
         require(
                 identity.equals(facts.text(SUMMARY)),
                 "the server's summaries are not those that the parent backup has seen");
-        return summaries.between(parent.redo(), start, parts.settings().changeListBytes());
+        Instant compared = facts.text(COMPARED).map(UtcTime::parse).orElse(Instant.EPOCH);
+        if (parts.claim().slot() != null
+                && parts.wanted() != BackupKind.EXTRA
+                && parts.clock().instant().isAfter(compared.plus(LONGEST_TRUST))) {
+            whyNot = "a scheduled backup compares the pages once a week";
+            return null;
+        }
+        ChangedBlocks blocks =
+                summaries.between(parent.redo(), start, parts.settings().changeListBytes());
+        run.note(Map.of(COMPARED, UtcTime.format(compared)));
+        return blocks;
     }
 
     private static void require(boolean condition, String otherwise) throws UnusableSummaries {

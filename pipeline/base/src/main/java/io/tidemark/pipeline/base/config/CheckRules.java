@@ -4,6 +4,7 @@ import io.tidemark.pipeline.base.config.declaration.Setting;
 import io.tidemark.pipeline.base.config.declaration.Setting.Disclosure;
 import io.tidemark.pipeline.base.config.declaration.SettingType;
 import io.tidemark.pipeline.base.config.declaration.SettingValues;
+import io.tidemark.pipeline.base.config.declaration.WholeNumber;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,12 +18,14 @@ import org.jspecify.annotations.Nullable;
  * @param silenced the names of {@link Advice} and of {@link Concern}s
  * @param maxKeyAge how long pg_tde may use one principal key; null for no limit
  * @param rpo null if none is stated, as is {@code rto}
+ * @param extraPercent how much of the time extra backups may take
  */
 public record CheckRules(
         Set<String> silenced,
         @Nullable Duration maxKeyAge,
         @Nullable Duration rpo,
-        @Nullable Duration rto) {
+        @Nullable Duration rto,
+        int extraPercent) {
     static final Setting<String> SILENCE = new Setting<>(
             "cluster.*.check.silence.#",
             new SilencedName(),
@@ -48,13 +51,22 @@ public record CheckRules(
             "cluster.*.objectives.rto",
             new SettingType.Time("1s", "365d"),
             Disclosure.OPEN,
-            "How long a restore of the latest state may take, judged by the last rehearsal and the WAL since the newest backup.",
+            "How long a restore of the latest state may take, judged by the last rehearsal and the WAL since the newest backup."
+                    + " The service takes an extra backup before that WAL would break it.",
             "2h");
 
-    static final List<Setting<?>> ALL = List.of(SILENCE, MAX_KEY_AGE, RPO, RTO);
+    static final Setting<Integer> EXTRA_PERCENT = new Setting<>(
+            "cluster.*.objectives.extra-backups-percent",
+            new WholeNumber(0, 100, null),
+            "10",
+            Disclosure.OPEN,
+            "How much of the time the extra backups for cluster.<name>.objectives.rto may take. With 0, the service takes none.",
+            "25");
+
+    static final List<Setting<?>> ALL = List.of(SILENCE, MAX_KEY_AGE, RPO, RTO, EXTRA_PERCENT);
 
     /** The defaults. */
-    public static final CheckRules STANDARD = new CheckRules(Set.of(), null, null, null);
+    public static final CheckRules STANDARD = new CheckRules(Set.of(), null, null, null, 10);
 
     public CheckRules {
         silenced = Set.copyOf(silenced);
@@ -65,7 +77,8 @@ public record CheckRules(
                 Set.copyOf(values.listed(SILENCE, cluster)),
                 values.orNull(MAX_KEY_AGE, cluster),
                 values.orNull(RPO, cluster),
-                values.orNull(RTO, cluster));
+                values.orNull(RTO, cluster),
+                values.required(EXTRA_PERCENT, cluster));
     }
 
     private record SilencedName() implements SettingType<String> {

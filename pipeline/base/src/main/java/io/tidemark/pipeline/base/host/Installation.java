@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -22,6 +23,14 @@ public record Installation(Path launcher, Path libraries) {
      */
     public static boolean mayServeOthers(Path directory) {
         return Files.exists(directory) && !directory.endsWith(OWN_DIRECTORY);
+    }
+
+    /** Returns the directory of the jars that belong to a launcher. In a source tree, that is not beside it. Blocks. */
+    public static Optional<Path> librariesOf(Path launcher) {
+        return Stream.of("../../lib", "../../../pipeline/target/tidemark/lib")
+                .map(place -> launcher.resolve(place).normalize())
+                .filter(Files::isDirectory)
+                .findFirst();
     }
 
     public List<Path> files() throws IOException {

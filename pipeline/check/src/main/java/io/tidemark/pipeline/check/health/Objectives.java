@@ -14,6 +14,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -21,12 +23,6 @@ import java.util.stream.Stream;
 /** Judges a cluster by its stated RPO and RTO, and by how long ago a restore was rehearsed. */
 record Objectives(Observation seen, Findings found) {
     private static final Duration WITHOUT_SCHEDULE = Duration.ofDays(35);
-
-    /** With fewer bytes, the time is mostly that of starting programs, and says nothing about the speed. */
-    private static final long TELLING_BYTES = 256L << 20;
-
-    /** The speed that is assumed then, unless the rehearsal was faster: 16 MiB a second. */
-    private static final double MILLIS_PER_BYTE = 1000.0 / (16 << 20);
 
     void judge() {
         Optional.ofNullable(seen.cluster().check().rpo()).ifPresent(this::judgeRpo);
@@ -67,52 +63,58 @@ record Objectives(Observation seen, Findings found) {
         }
     }
 
+    /** One way to recover from one repository, with what it has to replay today. */
+    private record Recovery(RecoveryTime estimate, RecoveryWindow window) {
+
+        long segmentBytes() {
+            return requireNonNull(window.segmentSize()).bytes();
+        }
+
+        Duration time() {
+            return estimate.with(requireNonNull(window.replay()).segments() * segmentBytes());
+        }
+
+        /** Returns the time right after a backup, which needs a segment itself. */
+        Duration least() {
+            return estimate.with(segmentBytes());
+        }
+
+        String takes(Duration time) {
+            return (estimate.way() == RecoveryTime.Way.INSTANT ? "a restore with --instant" : "a restore")
+                    + " would take about " + WaitingWal.time(time);
+        }
+    }
+
     private void judgeRto(Duration rto, List<Outlook> read) {
         String objective = "the RTO of " + WaitingWal.time(rto);
-        Duration best = read.stream()
-                .flatMap(one -> estimate(one).stream())
-                .min(Duration::compareTo)
-                .orElse(null);
-        if (best == null) {
+        List<Recovery> all = read.stream()
+                .flatMap(one -> RecoveryTime.of(one, seen.quickest()).stream()
+                        .map(estimate -> new Recovery(estimate, requireNonNull(one.window()))))
+                .toList();
+        if (all.isEmpty()) {
             found.warn(
                     Concern.RTO_MISSED,
                     objective + " is not proved: that takes a backup, and a passed rehearsal of all databases",
                     "run `tidemark rehearse`");
-        } else if (best.compareTo(rto) > 0) {
+            return;
+        }
+        Recovery best = Collections.min(all, Comparator.comparing(Recovery::time));
+        Recovery afterABackup = Collections.min(all, Comparator.comparing(Recovery::least));
+        if (best.time().compareTo(rto) <= 0) {
+            found.ok(Concern.RTO_MISSED, objective + " is met: " + best.takes(best.time()));
+        } else if (afterABackup.least().compareTo(rto) > 0) {
             found.warn(
                     Concern.RTO_MISSED,
-                    objective + " is missed: a restore would take about " + WaitingWal.time(best),
-                    "`tidemark backup` shortens the replay; `tidemark rehearse` measures the time again");
+                    objective + " is missed by the files alone: even right after a backup, "
+                            + afterABackup.takes(afterABackup.least()),
+                    "no extra backup can meet it. Keep a standby, or a nearer repository; `tidemark rehearse` measures the time again");
         } else {
-            found.ok(Concern.RTO_MISSED, objective + " is met: a restore would take about " + WaitingWal.time(best));
+            found.warn(
+                    Concern.RTO_MISSED,
+                    objective + " is missed: " + best.takes(best.time()),
+                    "`tidemark backup` shortens the replay. The service on the primary does that by itself, for as much of the time as cluster."
+                            + seen.cluster().name() + ".objectives.extra-backups-percent allows");
         }
-    }
-
-    /** Returns the time of the last rehearsal that has passed, with today's files and WAL in place of its own. */
-    private static Optional<Duration> estimate(Outlook outlook) {
-        Rehearsal passed = outlook.rehearsals().lastPassed();
-        Rehearsal.Measured measured = passed == null || !passed.databases().isEmpty() ? null : passed.measured();
-        RecoveryWindow window = outlook.window();
-        if (measured == null || window == null || window.replay() == null) {
-            return Optional.empty();
-        }
-        long more = window.replay().segments()
-                        * requireNonNull(window.segmentSize()).bytes()
-                - measured.walBytes();
-        long grown = outlook.production().among(outlook.systems()).stream()
-                .flatMap(system -> system.keptBackups().stream()
-                        .limit(1)
-                        .flatMap(newest -> Stream.ofNullable(system.totals().get(newest.label()))))
-                .mapToLong(totals -> Math.max(0, totals.bytes() - measured.fileBytes()))
-                .sum();
-        return Optional.of(Duration.ofMillis(measured.rtoMillis()
-                + millis(more, measured.walBytes(), measured.replayMillis())
-                + millis(grown, measured.fileBytes(), measured.fileMillis())));
-    }
-
-    private static long millis(long bytes, long measuredBytes, long measuredMillis) {
-        double pace = (double) measuredMillis / Math.max(1, measuredBytes);
-        return (long) (bytes * (measuredBytes < TELLING_BYTES ? Math.min(pace, MILLIS_PER_BYTE) : pace));
     }
 
     /** With a schedule, a whole turn may be missed. */

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param unstored the look for commits that no required repository has
  * @param reported what the observer knows by its own work, such as a job that has failed
+ * @param quickest way to recover that the observer's host has
  */
 public record Observation(
         Observer by,
@@ -30,7 +31,8 @@ public record Observation(
         List<Repository> repositories,
         @Nullable Unstored unstored,
         List<Reported> reported,
-        FirstBackup.State firstBackup) {
+        FirstBackup.State firstBackup,
+        RecoveryTime.Way quickest) {
     public enum Observer {
         INFO,
         CHECK,

@@ -6,6 +6,7 @@ import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.failure.FailureKind;
 import io.tidemark.pipeline.check.health.Health;
 import io.tidemark.pipeline.check.health.Observation;
+import io.tidemark.pipeline.check.health.RecoveryTime;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.postgres.ArchiverState;
@@ -56,7 +57,8 @@ final class ArchiverHealthTest {
                         List.of(),
                         null,
                         List.of(),
-                        FirstBackup.State.DUE))
+                        FirstBackup.State.DUE,
+                        RecoveryTime.Way.ORDINARY))
                 .get(0);
     }
 

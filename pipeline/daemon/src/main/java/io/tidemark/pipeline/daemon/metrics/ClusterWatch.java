@@ -3,6 +3,7 @@ package io.tidemark.pipeline.daemon.metrics;
 import io.tidemark.pipeline.base.config.Concern;
 import io.tidemark.pipeline.base.config.Requirement;
 import io.tidemark.pipeline.check.health.Observation;
+import io.tidemark.pipeline.check.health.RecoveryTime;
 import io.tidemark.pipeline.daemon.metrics.HostMetrics.Range;
 import io.tidemark.pipeline.daemon.metrics.RepositoryWatch.Reading;
 import io.tidemark.pipeline.daemon.metrics.WatchedCluster.Place;
@@ -49,6 +50,7 @@ final class ClusterWatch {
 
     private final WatchedCluster cluster;
     private final Range range;
+    private final RecoveryTime.Way quickest;
     private final Survey<Void> keys;
     private final Survey<Observation.Reported> sheet;
     private final Survey<Observation.Unstored> unstored;
@@ -87,6 +89,7 @@ final class ClusterWatch {
         this.wal = wal;
         this.clock = clock;
         this.range = range;
+        this.quickest = RecoveryTime.Way.onThisHost(cluster.settings());
         this.keys = new Survey<>(cluster.keys().subscribeOn(files), KEYS, clock);
         this.announced = new Survey<>(
                 Mono.fromCallable(this::readMark).doOnNext(any -> catchUp()).subscribeOn(files), Duration.ZERO, clock);
@@ -262,7 +265,8 @@ final class ClusterWatch {
                         ? commits.answer()
                         : new Observation.Unstored(Duration.ZERO, commits.problem()),
                 sheet.last().answer(),
-                Objects.requireNonNullElse(firstBackup.last().answer(), FirstBackup.State.AWAITED));
+                Objects.requireNonNullElse(firstBackup.last().answer(), FirstBackup.State.AWAITED),
+                quickest);
     }
 
     private static Survey.Answer<Reading> last(Watched watched) {

@@ -75,7 +75,8 @@ final class ServiceObservation {
                         .toList(),
                 cluster.unstored(),
                 all,
-                cluster.firstBackup());
+                cluster.firstBackup(),
+                cluster.quickest());
     }
 
     private static Reported certificate(Standing.Expiry expiry, Instant now) {

@@ -6,8 +6,10 @@ import io.tidemark.pipeline.base.failure.StoreFailed;
 import io.tidemark.pipeline.base.failure.SystemWords;
 import io.tidemark.pipeline.check.health.Health;
 import io.tidemark.pipeline.check.health.Observation;
+import io.tidemark.pipeline.check.health.RecoveryTime;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.daemon.StatusReport;
+import io.tidemark.pipeline.daemon.metrics.WatchedCluster.Place;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
 import io.tidemark.pipeline.repository.catalog.production.Outlook;
 import io.tidemark.pipeline.repository.catalog.production.Production;
@@ -71,7 +73,8 @@ public record Standing(
             Observation.@Nullable Reported keys,
             Observation.@Nullable Unstored unstored,
             Observation.@Nullable Reported sheet,
-            FirstBackup.State firstBackup) {
+            FirstBackup.State firstBackup,
+            RecoveryTime.Way quickest) {
         public Cluster {
             failures = Map.copyOf(failures);
             jobs = List.copyOf(jobs);
@@ -218,7 +221,7 @@ public record Standing(
         }
 
         /** An old outlook says nothing about a repository that cannot be read now. */
-        Observation.Repository observed() {
+        public Observation.Repository observed() {
             return new Observation.Repository(
                     name,
                     requirement,

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The schedules of all jobs of one cluster. A backup never waits for another job. The others wait until no job of the cluster runs,
+ * The schedules of all jobs of one cluster. A backup waits only for another backup. The others wait until no job of the cluster runs,
  * so that they do not compete for the same disks and stores. May be called from any thread.
  */
 final class ClusterJobs {
@@ -56,19 +56,26 @@ final class ClusterJobs {
         for (JobKind kind : kinds) {
             ClusterSchedule schedule = schedules.get(kind);
             ClusterSchedule backups = schedules.get(JobKind.BACKUP);
-            if (schedule != null && backups != null && !kind.isBackup()) {
+            if (schedule != null && backups != null && !kind.takesBackup()) {
                 schedule.followBackupsUntil(backups.keptUntil());
             }
             if (schedule != null
-                    && (kind.isBackup() || schedules.values().stream().noneMatch(ClusterSchedule::isRunning))) {
+                    && (kind.takesBackup()
+                            ? schedule.isRunning() || !takesBackup()
+                            : schedules.values().stream().noneMatch(ClusterSchedule::isRunning))) {
                 schedule.look();
             }
         }
     }
 
+    /** @param due null if no extra backup is */
+    void askForExtraBackup(Timetable.@Nullable Slot due, int percentOfTime) {
+        Optional.ofNullable(schedules.get(JobKind.EXTRA)).ifPresent(schedule -> schedule.ask(due, percentOfTime));
+    }
+
     boolean takesBackup() {
-        ClusterSchedule schedule = schedules.get(JobKind.BACKUP);
-        return schedule != null && schedule.isRunning();
+        return schedules.entrySet().stream()
+                .anyMatch(one -> one.getKey().takesBackup() && one.getValue().isRunning());
     }
 
     /** Cancels all running jobs. */

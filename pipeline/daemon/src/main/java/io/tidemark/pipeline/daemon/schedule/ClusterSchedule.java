@@ -14,11 +14,13 @@ import io.tidemark.pipeline.repository.catalog.manifest.BackupKind;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BinaryOperator;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
@@ -48,6 +50,10 @@ final class ClusterSchedule {
     /** A run that follows a backup waits until the backups are done up to its time. */
     private Instant backedUp = Instant.MAX;
 
+    /** A run that is due without a schedule. */
+    private @Nullable Slot asked;
+
+    private int percentOfTime = 100;
     private int failuresInARow;
     private long taken;
     private long failures;
@@ -94,6 +100,12 @@ final class ClusterSchedule {
         backedUp = time;
     }
 
+    /** Makes a run due beside the schedule, or none. After each run there is a pause, so that the runs take only a part of the time. */
+    synchronized void ask(@Nullable Slot run, int percent) {
+        asked = run;
+        percentOfTime = percent;
+    }
+
     /** Starts the run that is due, if there is one. Blocks only to look at one file. */
     void look() {
         Supplier<Duration> asked;
@@ -116,7 +128,7 @@ final class ClusterSchedule {
             if (running != null || time.isBefore(notBefore) || time.isBefore(pausedUntil)) {
                 return;
             }
-            due = timetable.last(time.minus(delay)).stream()
+            due = Stream.concat(timetable.last(time.minus(delay)).stream(), Stream.ofNullable(asked))
                     .filter(slot -> slot.due().isAfter(kept.getOrDefault(slot.kind(), Instant.MIN)))
                     .filter(slot ->
                             slot.kind() == BackupKind.FULL || !slot.due().isAfter(backedUp))
@@ -137,6 +149,11 @@ final class ClusterSchedule {
     }
 
     private synchronized void ended() {
+        Instant now = clock.instant();
+        if (since != null && percentOfTime < 100) {
+            notBefore = Collections.max(
+                    List.of(notBefore, now.plus(ExtraBackups.rest(Duration.between(since, now), percentOfTime))));
+        }
         running = null;
         since = null;
     }
@@ -196,7 +213,7 @@ final class ClusterSchedule {
     }
 
     private void failed(Throwable why) {
-        if (why instanceof Busy && job.isBackup()) {
+        if (why instanceof Busy && job.takesBackup()) {
             lookLater();
             events.report(Event.of(ScheduleEvent.ELSEWHERE).because(why));
             return;

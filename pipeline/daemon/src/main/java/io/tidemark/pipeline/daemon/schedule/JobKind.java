@@ -17,11 +17,15 @@ record JobKind(String command, String noun, Work work) {
     static final JobKind BACKUP =
             new JobKind("backup", "backup", (site, cluster, due) -> new SlotBackup(site, cluster).run(due));
 
+    /** It has no schedule: {@link ExtraBackups} says when it is due. */
+    static final JobKind EXTRA = new JobKind("extra-backup", "extra backup", BACKUP.work);
+
     private static final JobKind VERIFY = new JobKind("verify", "verification", SlotVerification::run);
 
     /** If several jobs of a cluster are due, they begin in this order. */
     static final List<JobKind> ALL = List.of(
             BACKUP,
+            EXTRA,
             VERIFY,
             new JobKind(
                     "rehearse", "rehearsal", (site, cluster, due) -> new SlotRehearsal(site, cluster).run(due.get(0))));
@@ -46,6 +50,11 @@ record JobKind(String command, String noun, Work work) {
         return command.equals(BACKUP.command);
     }
 
+    /** Whether it stores a backup, so that it cannot run beside another one. */
+    boolean takesBackup() {
+        return isBackup() || command.equals(EXTRA.command);
+    }
+
     /** Returns the hidden command that runs this job. */
     String process() {
         return isBackup() ? "scheduled-backup" : "scheduled-job";
@@ -56,6 +65,11 @@ record JobKind(String command, String noun, Work work) {
         ScheduleRules rules = cluster.schedule();
         if (isBackup()) {
             return rules.isSet() ? Optional.of(new Timetable(rules, cluster.zone())) : Optional.empty();
+        }
+        if (takesBackup()) {
+            return Optional.of(new Timetable(ScheduleRules.NONE, cluster.zone()))
+                    .filter(any ->
+                            cluster.check().rto() != null && cluster.check().extraPercent() > 0);
         }
         boolean follows = command.equals(VERIFY.command) && rules.afterBackup() == ScheduleRules.AfterBackup.NEW;
         return Timetable.ofJob(rules.jobs().get(command), follows ? rules : ScheduleRules.NONE, cluster.zone());

@@ -24,8 +24,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
@@ -44,6 +46,7 @@ public final class ScheduledJobs implements HostMetrics.Schedules {
     private final Instant serversExpected;
     private final Map<String, Path> dataDirectories = new ConcurrentHashMap<>();
     private final Engine engine;
+    private final Supplier<Standing> standing;
     private final EventLog events;
     private final Map<String, ClusterJobs> schedules = new ConcurrentHashMap<>();
 
@@ -59,8 +62,10 @@ public final class ScheduledJobs implements HostMetrics.Schedules {
      * Checks the schedules regularly, until {@link #end}.
      *
      * @param command the launcher and the options of this service
+     * @param standing returns what the service knows of its clusters
      */
-    public ScheduledJobs(Engine engine, List<String> command, EventLog events) {
+    public ScheduledJobs(Engine engine, List<String> command, Supplier<Standing> standing, EventLog events) {
+        this.standing = standing;
         // Waiting for a child must not take a thread from archiving.
         this.jobs = new JobProcesses(command, new FileThreads("jobs"));
         this.engine = engine;
@@ -119,13 +124,30 @@ public final class ScheduledJobs implements HostMetrics.Schedules {
     }
 
     private static Duration waits(ClusterSettings cluster) {
-        Path data = cluster.dataDirectory();
-        boolean first = cluster.schedule().preferred() == ScheduleRules.Preferred.ANY
-                || data != null && Files.exists(data.resolve("standby.signal"));
+        boolean first = cluster.schedule().preferred() == ScheduleRules.Preferred.ANY || isStandby(cluster);
         return first ? Duration.ZERO : FOR_A_STANDBY;
     }
 
+    private static boolean isStandby(ClusterSettings cluster) {
+        Path data = cluster.dataDirectory();
+        return data != null && Files.exists(data.resolve("standby.signal"));
+    }
+
+    /** A standby takes none: its backup begins at its last restartpoint, so it may shorten no replay. */
+    private void askForExtraBackups() {
+        Standing now = standing.get();
+        for (Standing.Cluster cluster : now.clusters()) {
+            Optional.ofNullable(schedules.get(cluster.name()))
+                    .ifPresent(own -> own.askForExtraBackup(
+                            ExtraBackups.due(cluster, now.at())
+                                    .filter(any -> !isStandby(cluster.settings()))
+                                    .orElse(null),
+                            Math.max(1, cluster.settings().check().extraPercent())));
+        }
+    }
+
     private void look() {
+        askForExtraBackups();
         schedules.forEach((name, own) -> {
             own.pauseUntil(requireNonNull(pauses.get(name)).end());
             Path data = dataDirectories.get(name);

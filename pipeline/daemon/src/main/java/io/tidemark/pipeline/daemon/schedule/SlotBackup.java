@@ -75,9 +75,13 @@ final class SlotBackup {
                 .findFirst();
     }
 
+    /** An extra backup stands for no scheduled one. It is not needed itself if any backup is later than the one that its slot names. */
     private static boolean isFor(Slot slot, Header header) {
+        if (slot.kind() == BackupKind.EXTRA) {
+            return header.label().time().isAfter(slot.due());
+        }
         return !header.label().time().isBefore(slot.due().minus(SKEW))
-                && (slot.kind() != BackupKind.FULL || header.backup() == BackupKind.FULL);
+                && (header.backup() == BackupKind.FULL || header.backup() == slot.kind());
     }
 
     /**
@@ -110,7 +114,7 @@ final class SlotBackup {
         events.report(Event.of(ScheduleEvent.BEGUN)
                 .with("cluster", cluster.name())
                 .with("due", slot.name())
-                .with("backup", slot.kind() == BackupKind.FULL ? "full" : "normal"));
+                .with("backup", slot.kind() == BackupKind.INCREMENTAL ? "normal" : slot.kind()));
         Options options = new Options(
                 slot.kind(),
                 slot.name(),

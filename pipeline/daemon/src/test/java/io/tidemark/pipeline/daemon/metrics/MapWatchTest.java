@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.config.Requirement;
+import io.tidemark.pipeline.check.health.RecoveryTime;
 import io.tidemark.pipeline.daemon.metrics.WatchedCluster.Place;
 import io.tidemark.pipeline.postgres.wal.MadeWal;
 import io.tidemark.pipeline.repository.catalog.log.MadeArchive;
@@ -214,7 +215,8 @@ final class MapWatchTest {
                         null,
                         null,
                         null,
-                        FirstBackup.State.DUE)),
+                        FirstBackup.State.DUE,
+                        RecoveryTime.Way.ORDINARY)),
                 List.of(),
                 HostMetrics.Range.EVERYTHING,
                 null);

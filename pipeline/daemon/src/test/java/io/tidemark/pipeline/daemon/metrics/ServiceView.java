@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.daemon.metrics;
 
+import io.tidemark.pipeline.check.health.RecoveryTime;
 import io.tidemark.pipeline.postgres.pgwal.ArchiverProcess;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
 import io.tidemark.pipeline.runtime.Site;
@@ -94,7 +95,8 @@ public record ServiceView(Standing standing, String metrics, String page) {
                         one.keys(),
                         one.unstored(),
                         one.sheet(),
-                        FirstBackup.State.DUE)),
+                        FirstBackup.State.DUE,
+                        RecoveryTime.Way.ORDINARY)),
                 List.of(Standing.Expiry.certificate("authority", "kms", all.at().plus(certificate))),
                 HostMetrics.Range.EVERYTHING,
                 null);

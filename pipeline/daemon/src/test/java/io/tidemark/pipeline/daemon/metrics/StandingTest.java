@@ -6,6 +6,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.config.Requirement;
+import io.tidemark.pipeline.check.health.RecoveryTime;
 import io.tidemark.pipeline.repository.json.Json;
 import io.tidemark.pipeline.runtime.cluster.FirstBackup;
 import java.util.List;
@@ -71,7 +72,8 @@ final class StandingTest {
                 null,
                 null,
                 null,
-                FirstBackup.State.DUE);
+                FirstBackup.State.DUE,
+                RecoveryTime.Way.ORDINARY);
         Standing both = new Standing(
                 Standings.NOW, Standings.NOW, 0, List.of(one, other), List.of(), HostMetrics.Range.EVERYTHING, null);
 

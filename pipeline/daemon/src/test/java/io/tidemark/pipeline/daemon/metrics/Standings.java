@@ -5,6 +5,7 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.config.Requirement;
+import io.tidemark.pipeline.check.health.RecoveryTime;
 import io.tidemark.pipeline.postgres.WalProtection;
 import io.tidemark.pipeline.postgres.pgwal.ArchiverProcess;
 import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
@@ -89,7 +90,8 @@ final class Standings {
                 null,
                 null,
                 null,
-                FirstBackup.State.DUE);
+                FirstBackup.State.DUE,
+                RecoveryTime.Way.ORDINARY);
         return new Standing(
                 NOW,
                 NOW.minusSeconds(7200),

@@ -9,6 +9,7 @@ import io.tidemark.pipeline.base.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.base.event.EventLog;
 import io.tidemark.pipeline.base.failure.StoreFailed;
 import io.tidemark.pipeline.base.hint.ClusterHints;
+import io.tidemark.pipeline.check.health.RecoveryTime;
 import io.tidemark.pipeline.daemon.metrics.HostMetrics;
 import io.tidemark.pipeline.daemon.metrics.Standing;
 import io.tidemark.pipeline.postgres.WalProtection;
@@ -169,7 +170,8 @@ final class CourierTest {
                         null,
                         null,
                         null,
-                        FirstBackup.State.DUE)),
+                        FirstBackup.State.DUE,
+                        RecoveryTime.Way.ORDINARY)),
                 expiries,
                 HostMetrics.Range.EVERYTHING,
                 null);

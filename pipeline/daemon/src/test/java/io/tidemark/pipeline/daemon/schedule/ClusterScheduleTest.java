@@ -17,6 +17,7 @@ import io.tidemark.pipeline.daemon.schedule.SlotWork.Kept;
 import io.tidemark.pipeline.daemon.schedule.SlotWork.Outcome;
 import io.tidemark.pipeline.daemon.schedule.SlotWork.Taken;
 import io.tidemark.pipeline.daemon.schedule.Timetable.Slot;
+import io.tidemark.pipeline.repository.catalog.manifest.BackupKind;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -365,5 +366,27 @@ final class ClusterScheduleTest {
         jobs.look();
 
         assertThat(begun).containsExactly("backup INCREMENTAL");
+    }
+
+    @Test
+    void extraBackups_thatAreAlwaysDue_takeATenthOfTheTime_byTheirWholeProcess() {
+        ClusterSchedule schedule = new ClusterSchedule(
+                JobKind.EXTRA,
+                new Timetable(ScheduleRules.NONE, ZoneOffset.UTC),
+                () -> Duration.ZERO,
+                due -> Mono.fromSupplier(() -> {
+                    begun.add(clock.now.toString());
+                    clock.now = clock.now.plus(Duration.ofMinutes(6));
+                    return new SlotWork.Taken("label", null);
+                }),
+                clock,
+                EventLog.silent());
+
+        for (Instant end = clock.now.plus(Duration.ofDays(1)); clock.now.isBefore(end); ) {
+            schedule.ask(new Slot(clock.now, BackupKind.EXTRA), 10);
+            pass(schedule, Duration.ofMinutes(1));
+        }
+
+        assertThat(begun).hasSize(24);
     }
 }

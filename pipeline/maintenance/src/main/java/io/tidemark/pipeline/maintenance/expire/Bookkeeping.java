@@ -76,8 +76,8 @@ public final class Bookkeeping {
         return overview;
     }
 
-    /** Whether a backup that a person has expired waits to be deleted; false if the repository cannot be listed. */
-    public boolean hasExpiredByLabel() {
+    /** Whether there is an extra backup, or one that a person has expired; false if the repository cannot be listed. */
+    public boolean expiresWithoutRules() {
         try {
             return Expiry.isAskedFor(overview());
         } catch (StoreException | TidemarkException notNow) {

@@ -18,6 +18,7 @@ import io.tidemark.pipeline.repository.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.repository.catalog.holdings.RootInfo.Backup;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.repository.catalog.manifest.BackupKind;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.repository.catalog.needs.DatedBackup;
 import java.time.Instant;
@@ -43,6 +44,10 @@ record CompleteBackup(Inventory system, Backup backup, Header header) {
     DatedBackup dated() {
         DatedBackup dated = DatedBackup.of(header, backup.held());
         return backup.claimed() ? dated.withClaim() : dated;
+    }
+
+    boolean isExtra() {
+        return header.backup() == BackupKind.EXTRA;
     }
 
     boolean isExpiredByLabel() {

@@ -63,14 +63,14 @@ public record ExpireOperation(Site site, ClusterSettings cluster) {
         return untouched;
     }
 
-    /** Goes on with the backups that were expired by their labels, in a repository without rules. Empty if it has none, or does not open. */
+    /** Expires extra backups, and goes on with those that were expired by their labels, in a repository without rules. Empty if it has none, or does not open. */
     private Optional<ExpiryReport> runWithoutRules(RepositorySettings settings, RunMode mode) {
         try (Repository repository = awaitOptional(
                         Mono.defer(() -> site.open(cluster, settings)).onErrorComplete())
                 .orElse(null)) {
             return Optional.ofNullable(repository)
                     .map(Bookkeeping::new)
-                    .filter(Bookkeeping::hasExpiredByLabel)
+                    .filter(Bookkeeping::expiresWithoutRules)
                     .map(books -> withUpkeep(books, null, mode));
         }
     }

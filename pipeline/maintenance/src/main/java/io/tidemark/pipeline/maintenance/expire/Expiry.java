@@ -69,9 +69,9 @@ final class Expiry {
         this.now = writer.clock().instant();
     }
 
-    /** Whether a run has something to do even without rules: a person has expired a backup by its label, and it is not deleted yet. */
+    /** Whether a run has something to do even without rules: there is an extra backup, or a person has expired one by its label. */
     static boolean isAskedFor(RootInfo info) {
-        return CompleteBackup.all(info).stream().anyMatch(CompleteBackup::isExpiredByLabel);
+        return CompleteBackup.all(info).stream().anyMatch(one -> one.isExpiredByLabel() || one.isExtra());
     }
 
     /**

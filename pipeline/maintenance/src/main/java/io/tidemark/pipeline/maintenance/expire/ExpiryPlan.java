@@ -66,7 +66,8 @@ final class ExpiryPlan {
         CompleteBackup.all(info).forEach(backup -> complete.put(backup.label(), backup));
         info.systems().forEach(this::noteUnreadable);
         List<DatedBackup> ruled = new ArrayList<>();
-        boolean appliesRules = named == null && policy.isSet();
+        boolean appliesRules =
+                named == null && (policy.isSet() || complete.values().stream().anyMatch(CompleteBackup::isExtra));
         for (CompleteBackup backup : complete.values()) {
             boolean isAskedFor =
                     named == null ? backup.isExpiredByLabel() : backup.label().equals(named);
@@ -225,7 +226,7 @@ final class ExpiryPlan {
     /** Returns the decision about the WAL; null if this run leaves the WAL alone. */
     @Nullable
     RetentionDecision wal() {
-        return decision;
+        return policy.isSet() ? decision : null;
     }
 
     /** Returns the kept backups on which the plan rests. */

@@ -106,7 +106,7 @@ final class ManifestReencryption {
                 } else if (line instanceof Pack pack) {
                     builder.line(tables.required(pack));
                 } else if (line instanceof ManifestLine.Header header && isExport) {
-                    builder.line(header.on(null));
+                    builder.line(header.on(null, BackupKind.FULL));
                 } else if (!(line instanceof ManifestLine.Footer)) {
                     builder.line(line);
                 }

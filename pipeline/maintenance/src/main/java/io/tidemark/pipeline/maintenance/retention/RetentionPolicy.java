@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * Decides which backups and which WAL are kept. It does no I/O and reads no clock: the same backups, timelines and time always
  * give the same decision.
  *
+ * <p>Extra backups count for no rule. They stay for a day, also if there is no policy.
+ *
  * <p>Rules about time count back from the newest backup and not from the current time. So nothing is removed because a clock is
  * ahead, or because there was no backup for a month. A backup whose time is in the future is kept, and the rules ignore it. If
  * the last backup of a system is such a one, this host's clock may be wrong, and everything of that system is kept.
@@ -33,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 public final class RetentionPolicy {
     /** A normal difference between the clocks of two hosts. A larger one means that a clock is wrong. */
     private static final Duration SKEW = Duration.ofHours(1);
+
+    private static final Duration OF_AN_EXTRA_BACKUP = Duration.ofDays(1);
+    private static final String NO_POLICY = "no policy is set";
 
     private final RetentionRules rules;
     private final ZoneId zone;
@@ -80,14 +85,17 @@ public final class RetentionPolicy {
     public RetentionDecision decide(List<DatedBackup> backups, List<KnownTimeline> timelines, Instant now) {
         Reasons reasons = new Reasons(backups);
         List<DatedBackup> counted = backups.stream()
-                .filter(backup -> !isOfTheFuture(backup, now))
+                .filter(backup -> !isOfTheFuture(backup, now) && !backup.isExtra())
                 .sorted(DatedBackup.BY_TIME)
                 .toList();
-        if (!rules.isPolicy() || counted.isEmpty()) {
+        if (counted.isEmpty() || !rules.isPolicy() && backups.stream().noneMatch(DatedBackup::isExtra)) {
             return RetentionDecision.keepingAll(
-                    backups, rules.isPolicy() ? "no backup has a time that can be trusted" : "no policy is set");
+                    backups, rules.isPolicy() ? "no backup has a time that can be trusted" : NO_POLICY);
         }
         Set<SystemIdentifier> doubtful = keepWhereClocksDiffer(backups, reasons, now);
+        if (!rules.isPolicy()) {
+            counted.forEach(backup -> reasons.add(backup, NO_POLICY));
+        }
         keepByNumber(counted, reasons);
         keepByCalendar(counted, reasons);
         Instant begin = keepByTime(counted, reasons);
@@ -100,6 +108,11 @@ public final class RetentionPolicy {
             wal.addAll(WindowNeeds.wal(base));
         }
         for (DatedBackup backup : backups) {
+            if (backup.isExtra()
+                    && backup.stopped().isAfter(begin)
+                    && backup.stopped().isAfter(now.minus(OF_AN_EXTRA_BACKUP))) {
+                reasons.add(backup, "it is an extra backup of the last 24 hours");
+            }
             if (backup.held()) {
                 reasons.add(backup, Objection.HELD.text());
             }

@@ -378,4 +378,32 @@ final class RetentionPolicyTest {
         assertThat(cluster.backups).isEqualTo(later.subList(2, 4));
         assertThat(cluster.segments).hasSize(3);
     }
+
+    private static DatedBackup extra(String time) {
+        DatedBackup one = backup(time);
+        return new DatedBackup(
+                one.label(), SYSTEM, one.timeline(), one.redo(), one.stop(), one.stopped(), false, false, true);
+    }
+
+    @Test
+    void extraBackups_pushNoOtherOut_andGoAfterADay_alsoWithoutAPolicy() {
+        DatedBackup young = extra(NOON.plus(Duration.ofHours(5)).toString());
+        DatedBackup old = extra(NOON.minus(Duration.ofHours(19)).toString());
+        List<DatedBackup> backups = new ArrayList<>(nightly(3));
+        backups.addAll(List.of(old, young));
+        Instant evening = NOON.plus(Duration.ofHours(6));
+
+        assertThat(kept(policy(2, null, null).decide(backups, List.of(), evening)))
+                .containsExactly(backups.get(1), backups.get(2), young);
+        assertThat(kept(policy(null, null, null).decide(backups, List.of(), evening)))
+                .containsExactly(backups.get(0), backups.get(1), backups.get(2), young);
+    }
+
+    @Test
+    void extraBackup_fromBeforeTheWindow_goesAtOnce() {
+        List<DatedBackup> backups = new ArrayList<>(nightly(2));
+        backups.add(extra(NOON.minusSeconds(3600).toString()));
+
+        assertThat(kept(policy(1, null, null).decide(backups, List.of(), NOON))).containsExactly(backups.get(1));
+    }
 }

@@ -12,6 +12,7 @@ import io.tidemark.pipeline.base.host.MountedDirectories;
 import io.tidemark.pipeline.base.host.OwnSession;
 import io.tidemark.pipeline.repository.filling.DirectoryUsers;
 import io.tidemark.pipeline.repository.filling.FillingDirectory;
+import io.tidemark.pipeline.repository.filling.FuseSupport;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -31,30 +32,12 @@ import reactor.core.scheduler.Scheduler;
 
 /** Runs {@code tidemark-fs}, the file system through which the server of an instant recovery reads. The methods block. */
 public record FileSystemProgram(Path program) {
-    private static final Path DEVICE = Path.of("/dev/fuse");
-    private static final String HELPER = "fusermount3";
     private static final int CANNOT_RESERVE = 3;
     private static final int MOST_OUTPUT_BYTES = 4096;
 
-    /** Returns why this user cannot mount, as far as that shows without trying it. */
+    /** See {@link FuseSupport#obstacle}. */
     public Optional<String> obstacle() {
-        if (!Files.isExecutable(program)) {
-            return Optional.of("this installation was built without " + FillingDirectory.PROGRAM
-                    + ", which needs the headers of libfuse 3");
-        }
-        if (!Files.isReadable(DEVICE) || !Files.isWritable(DEVICE)) {
-            return Optional.of(Files.exists(DEVICE) ? "this user may not open " + DEVICE : "there is no " + DEVICE);
-        }
-        return helper().isEmpty()
-                ? Optional.of("there is no " + HELPER + ", which is in the package fuse3")
-                : Optional.empty();
-    }
-
-    private static Optional<Path> helper() {
-        return Stream.of("/usr/bin", "/bin", "/usr/local/bin")
-                .map(directory -> Path.of(directory, HELPER))
-                .filter(Files::isExecutable)
-                .findFirst();
+        return FuseSupport.obstacle(program);
     }
 
     /** Mounts on a new directory in this one, and removes it again. Returns why that has failed. */
@@ -172,7 +155,7 @@ public record FileSystemProgram(Path program) {
         while (isMounted(filling)) {
             Ended ended = run(
                     filling.dataDirectory(),
-                    helper().map(Path::toString).orElse(HELPER),
+                    FuseSupport.helper().map(Path::toString).orElse(FuseSupport.HELPER),
                     "-u",
                     "-z",
                     filling.mountPoint().toString());

@@ -79,7 +79,7 @@ public sealed interface ManifestLine {
                 throw new IllegalArgumentException(
                         "the last record of backup " + label + ", at " + lastRecord + ", is not in its WAL");
             }
-            if (backup == BackupKind.ABANDONED || (backup == BackupKind.INCREMENTAL) != (parent != null)) {
+            if (backup == BackupKind.ABANDONED || (backup == BackupKind.FULL) != (parent == null)) {
                 throw new IllegalArgumentException("backup " + label + " of kind " + backup + " with parent " + parent);
             }
             if (stop.lsn().isBefore(redo)) {
@@ -122,11 +122,11 @@ public sealed interface ManifestLine {
                     null);
         }
 
-        /** Returns the same backup as an incremental one on an earlier backup, or as a full one if {@code earlier} is null. */
-        public Header on(@Nullable BackupLabel earlier) {
+        /** Returns the same backup as one of a kind on an earlier backup, or as a full one if {@code earlier} is null. */
+        public Header on(@Nullable BackupLabel earlier, BackupKind kind) {
             return new Header(
                     label,
-                    earlier == null ? BackupKind.FULL : BackupKind.INCREMENTAL,
+                    earlier == null ? BackupKind.FULL : kind,
                     earlier,
                     cluster,
                     node,

@@ -4,6 +4,7 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.repository.catalog.manifest.BackupKind;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine;
 import java.time.Instant;
 import java.util.Comparator;
@@ -16,6 +17,7 @@ import java.util.Comparator;
  * @param stopped when the backup ended, by the server's clock. This is the earliest moment that can be recovered from it
  * @param held whether a user holds it
  * @param claimed whether an instant recovery reads it
+ * @param isExtra whether it only shortens a recovery
  */
 public record DatedBackup(
         BackupLabel label,
@@ -25,7 +27,8 @@ public record DatedBackup(
         Lsn stop,
         Instant stopped,
         boolean held,
-        boolean claimed) {
+        boolean claimed,
+        boolean isExtra) {
     /** Sorts by time. Backups with the same time are sorted by their position in the WAL. */
     public static final Comparator<DatedBackup> BY_TIME = Comparator.comparing(DatedBackup::stopped)
             .thenComparing(DatedBackup::timeline)
@@ -46,11 +49,11 @@ public record DatedBackup(
             Lsn stop,
             Instant stopped,
             boolean held) {
-        this(label, system, timeline, redo, stop, stopped, held, /* claimed= */ false);
+        this(label, system, timeline, redo, stop, stopped, held, /* claimed= */ false, /* isExtra= */ false);
     }
 
     public DatedBackup withClaim() {
-        return new DatedBackup(label, system, timeline, redo, stop, stopped, held, /* claimed= */ true);
+        return new DatedBackup(label, system, timeline, redo, stop, stopped, held, /* claimed= */ true, isExtra);
     }
 
     /** Takes the facts from the first line of the manifest. */
@@ -63,6 +66,8 @@ public record DatedBackup(
                 start.isBefore(header.redo()) ? start : header.redo(),
                 header.stop().lsn(),
                 header.stop().time(),
-                held);
+                held,
+                /* claimed= */ false,
+                header.backup() == BackupKind.EXTRA);
     }
 }
