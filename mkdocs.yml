@@ -47,6 +47,7 @@ nav:
       - operate/backup.md
       - operate/schedules.md
       - operate/recovery-time.md
+      - operate/evidence.md
       - Retention: operate/expiry.md
       - operate/receive.md
       - operate/repositories.md

@@ -36,7 +36,7 @@ public record WithOwnDaemon(Verb verb) implements Verb {
                 .flatMap(Mono::justOrEmpty)
                 .doOnNext(made::tryEmitValue)
                 .flatMap(Daemon::run)
-                .doOnError(why -> BackgroundStart.reportFailure(context.site().events(), why))
+                .doOnError(Throwable::printStackTrace).doOnError(why -> BackgroundStart.reportFailure(context.site().events(), why))
                 .onErrorComplete()
                 .doFinally(signal -> made.tryEmitEmpty())
                 .cache();

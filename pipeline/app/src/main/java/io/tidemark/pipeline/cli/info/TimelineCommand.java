@@ -1,5 +1,13 @@
 package io.tidemark.pipeline.cli.info;
 
+import io.tidemark.pipeline.restore.time.TimeReader;
+import io.tidemark.pipeline.search.timeline.Evidence;
+import io.tidemark.pipeline.workflow.evidence.EvidenceOperation;
+import java.util.stream.Collectors;
+import io.tidemark.pipeline.search.page.EvidencePage;
+import java.time.ZoneId;
+import java.io.PrintStream;
+import java.time.Instant;
 import static io.tidemark.pipeline.base.control.Await.awaitDone;
 
 import io.tidemark.crypto.postgres.TimelineId;
@@ -43,6 +51,7 @@ import reactor.core.publisher.Mono;
             "tidemark timeline",
             "tidemark timeline --html shop.html      one file with a picture, for a browser or a mail",
             "tidemark timeline --json",
+"tidemark timeline --from 2027-01-01 --to 2027-04-01 --html q1.html    evidence for an auditor",
             "tidemark timeline --abandon 2           timeline 2 was a trial: restores ignore it",
             "tidemark timeline --abandon 2 --undo    takes that back",
             "tidemark timeline --keep-branch NAME    after conflicting WAL: this branch is production"
@@ -62,6 +71,17 @@ public final class TimelineCommand implements Verb {
             description = "Write a self-contained HTML page with a picture, to FILE or to standard output.")
     @Nullable
     String html;
+
+    @Option(
+            names = "--from",
+            paramLabel = "T",
+            description = "Report a period instead: its backups, rehearsals, verifications and key rotations, also those that have expired.")
+    @Nullable
+    String from;
+
+    @Option(names = "--to", paramLabel = "T", description = "With --from: the end of the period. Without it, the period ends now.")
+    @Nullable
+    String to;
 
     @Option(
             names = "--abandon",
@@ -95,6 +115,14 @@ public final class TimelineCommand implements Verb {
         if (json && html != null) {
             throw new UsageError("--json and --html: give only one of them");
         }
+        if (from == null ? to != null : keep != null || abandon != null || undo || system != null) {
+            throw new UsageError(
+                    "a period needs --from, and goes only with --to, --repository, --json and --html",
+                    "for example `tidemark timeline --from 2027-01-01 --to 2027-04-01`");
+        }
+        if (from != null) {
+            return report(context, from);
+        }
         if (keep != null) {
             keep(context, BranchName.parse("--keep-branch", keep));
             return ExitCode.DONE;
@@ -122,14 +150,42 @@ public final class TimelineCommand implements Verb {
                 .toList();
         if (html == null) {
             print(context, maps);
-        } else if (html.equals("-")) {
-            context.console().out().verbatim().print(RecoveryPage.file(maps));
         } else {
-            Path target = OptionText.parsed("--html", html, context.workingDirectory()::resolve);
-            awaitDone(Mono.fromRunnable(() -> writePage(target, RecoveryPage.file(maps)))
-                    .subscribeOn(context.files()));
+            write(context, html, RecoveryPage.file(maps));
         }
         return InfoCommand.exitCode(answers);
+    }
+
+    /** A report without one of its repositories would look complete, so it fails as that repository does. */
+    private ExitCode report(CommandContext context, String first) {
+        ZoneId zone = ZoneId.systemDefault();
+        TimeReader times = new TimeReader(context.clock().withZone(zone));
+        EvidenceOperation period = new EvidenceOperation(
+                context.site(), context.cluster(), times.read(first), to == null ? Instant.MAX : times.read(to));
+        if (period.from().isAfter(period.to()) || period.from().isAfter(context.clock().instant())) {
+            throw new UsageError("--from " + Evidence.time(period.from(), zone) + " is after the end of the period, or in the future");
+        }
+        List<Evidence> all = context.configuration().repositories(chosen).stream().map(period::of).toList();
+        if (html != null) {
+            write(context, html, EvidencePage.file(all, zone));
+        } else if (json) {
+            all.forEach(context.console().out()::json);
+        } else {
+            PrintStream out = context.console().out().verbatim();
+            out.println(all.stream()
+                    .map(one -> String.join("\n", EvidenceText.lines(one, zone)))
+                    .collect(Collectors.joining("\n\n")));
+        }
+        return ExitCode.DONE;
+    }
+
+    private static void write(CommandContext context, String file, String page) {
+        if (file.equals("-")) {
+            context.console().out().verbatim().print(page);
+        } else {
+            Path target = OptionText.parsed("--html", file, context.workingDirectory()::resolve);
+            awaitDone(Mono.fromRunnable(() -> writePage(target, page)).subscribeOn(context.files()));
+        }
     }
 
     private void decide(CommandContext context, TimelineId timeline) {

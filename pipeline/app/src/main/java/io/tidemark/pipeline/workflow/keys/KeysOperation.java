@@ -1,5 +1,9 @@
 package io.tidemark.pipeline.workflow.keys;
 
+import io.tidemark.crypto.keyset.Recipient;
+import io.tidemark.pipeline.repository.catalog.journal.JournalEntry;
+import io.tidemark.pipeline.maintenance.change.Journaling;
+import java.util.stream.Collectors;
 import static io.tidemark.pipeline.base.control.Await.await;
 import static io.tidemark.pipeline.base.control.Await.awaitOptional;
 
@@ -88,7 +92,7 @@ public record KeysOperation(Site site, ClusterSettings cluster) {
     }
 
     public RotationReport rotate(Initialise.RecoveryKey recoveryKey) {
-        return withSpares(rotation(site.keys().recipients()).run(roots(), recoveryKey));
+        return recorded(withSpares(rotation(site.keys().recipients()).run(roots(), recoveryKey)));
     }
 
     public RotationReport changeRecipients(Initialise.RecoveryKey recoveryKey) {
@@ -96,7 +100,24 @@ public record KeysOperation(Site site, ClusterSettings cluster) {
     }
 
     RotationReport changeRecipients(List<RecipientChoice> recipients, Initialise.RecoveryKey recoveryKey) {
-        return withSpares(rotation(recipients).changeRecipients(roots(), recoveryKey));
+        return recorded(withSpares(rotation(recipients).changeRecipients(roots(), recoveryKey)));
+    }
+
+    private RotationReport recorded(RotationReport report) {
+        if (report.outcome() != RotationReport.Outcome.UNCHANGED) {
+            String what = switch (report.outcome()) {
+                case ROTATED -> "a new key";
+                case READDRESSED -> "the same keys";
+                default -> "an interrupted change was completed";
+            };
+            new Journaling(site, cluster).addEverywhere(JournalEntry.of(
+                    JournalEntry.Kind.REPOSITORY_KEY,
+                    site.clock().instant(),
+                    "generation " + report.generation(),
+                    what + ", for " + report.recipients().stream().map(Recipient::name).collect(Collectors.joining(", ")),
+                    null));
+        }
+        return report;
     }
 
     private RotationReport withSpares(RotationReport report) {

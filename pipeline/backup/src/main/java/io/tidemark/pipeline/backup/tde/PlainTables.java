@@ -1,5 +1,8 @@
 package io.tidemark.pipeline.backup.tde;
 
+import static java.util.Objects.requireNonNull;
+import java.util.function.Predicate;
+import io.tidemark.crypto.postgres.RelFileLocator;
 import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.postgres.wal.heap.CatalogChange;
 import io.tidemark.pipeline.postgres.wal.heap.CatalogRow;
@@ -29,13 +32,13 @@ public final class PlainTables {
     /** The names of all relations are held in memory. */
     private static final long MOST_FILES = 200_000;
 
-    private final SeenKeys keys;
+    private final Predicate<StoredFile> mayBeEncrypted;
     private final List<String> names = new ArrayList<>();
     private final List<String> tables = new ArrayList<>();
     private long count;
 
-    private PlainTables(SeenKeys keys) {
-        this.keys = keys;
+    private PlainTables(Predicate<StoredFile> mayBeEncrypted) {
+this.mayBeEncrypted = mayBeEncrypted;
     }
 
     /**
@@ -46,17 +49,31 @@ public final class PlainTables {
      */
     public static Mono<TdeSummary.Files> of(
             SealedObjects objects, Header backup, long files, SeenKeys keys, Scheduler cpu) {
+        // An encrypted table that has no rows yet looks plain.
+        Predicate<StoredFile> hasKey = file -> {
+            RelFileLocator relation = requireNonNull(file.relation()).locator();
+            return keys.has(relation) || keys.whyClosed(relation).isPresent();
+        };
+        return keys.isEmpty() || files > MOST_FILES ? Mono.empty() : of(objects, backup, hasKey, cpu);
+    }
+
+    /** Does the same for a stored backup of a cluster with pg_tde. Without the keys, it leaves out the tables that have no rows. */
+    public static Mono<TdeSummary.Files> withRows(SealedObjects objects, Header backup, Scheduler cpu) {
+        return objects.facts(ObjectNames.manifest(backup.cluster().systemIdentifier(), backup.label()))
+                .filter(facts -> facts.whole("files").orElse(0) <= MOST_FILES)
+                .flatMap(any -> of(objects, backup, file -> file.size() == 0, cpu));
+    }
+
+    private static Mono<TdeSummary.Files> of(SealedObjects objects, Header backup, Predicate<StoredFile> mayBeEncrypted, Scheduler cpu) {
         SystemIdentifier system = backup.cluster().systemIdentifier();
-        return Mono.just(backup)
-                .filter(any -> !keys.isEmpty() && files <= MOST_FILES)
-                .flatMap(header -> new BackupNames(objects, system, header, cpu).read())
+        return Mono.defer(() -> new BackupNames(objects, system, backup, cpu).read())
                 .filter(rows -> !rows.isEmpty())
                 .map(PlainTables::tables)
                 .flatMap(tables -> ManifestReader.lines(
                                 objects.file(ObjectNames.manifest(system, backup.label())),
                                 backup.label().toString())
                         .ofType(StoredFile.class)
-                        .collect(() -> new PlainTables(keys), (found, file) -> found.add(file, tables)))
+                        .collect(() -> new PlainTables(mayBeEncrypted), (found, file) -> found.add(file, tables)))
                 .map(found -> new TdeSummary.Files(found.names, found.tables, found.count, TdeSummary.Counted.TABLES))
                 .onErrorComplete(why -> why instanceof TidemarkException || why instanceof StoreException);
     }
@@ -94,10 +111,7 @@ public final class PlainTables {
         }
         String table = all.get(
                 List.of(relation.locator().database(), relation.locator().relation()));
-        // An encrypted table that has no rows yet looks plain.
-        if (table != null
-                && !keys.has(relation.locator())
-                && keys.whyClosed(relation.locator()).isEmpty()) {
+        if (table != null && !mayBeEncrypted.test(file)) {
             count++;
             if (names.size() < TdeSummary.MOST_NAMES) {
                 names.add(file.path().toString());

@@ -57,7 +57,7 @@ record JobKind(String command, String noun, Work work) {
 
     /** Returns the hidden command that runs this job. */
     String process() {
-        return isBackup() ? "scheduled-backup" : "scheduled-job";
+        return takesBackup() ? "scheduled-backup" : "scheduled-job";
     }
 
     /** Returns when the job is due; empty if the cluster has no schedule for it. */

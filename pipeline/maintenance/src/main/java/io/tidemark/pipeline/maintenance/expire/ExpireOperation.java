@@ -1,5 +1,9 @@
 package io.tidemark.pipeline.maintenance.expire;
 
+import io.tidemark.pipeline.repository.catalog.holdings.RootInfo;
+import io.tidemark.pipeline.repository.catalog.journal.JournalEntry;
+import io.tidemark.pipeline.maintenance.change.Journaling;
+import io.tidemark.pipeline.search.timeline.PresentEvents;
 import static io.tidemark.pipeline.base.control.Await.await;
 import static io.tidemark.pipeline.base.control.Await.awaitDone;
 import static io.tidemark.pipeline.base.control.Await.awaitOptional;
@@ -97,6 +101,7 @@ public record ExpireOperation(Site site, ClusterSettings cluster) {
                         policy(repository.name()),
                         MarkWriter.of(site),
                         mode)
+                .beforeMarks(info -> new Journaling(site, cluster).add(repository, () -> endedEvents(repository, info)))
                 .run(books.infoToChange(), named);
         if (!mode.isDryRun()) {
             pruneRehearsals(repository);
@@ -110,6 +115,13 @@ public record ExpireOperation(Site site, ClusterSettings cluster) {
                             .collect(Collectors.toSet()));
         }
         return report;
+    }
+
+    /** A period that lasts gets its entry when it has ended. Until then, no expiry removes its traces. */
+    private static List<JournalEntry> endedEvents(Repository repository, RootInfo info) {
+        return PresentEvents.of(repository, info.systems()).all().stream()
+                .filter(event -> event.kind() != JournalEntry.Kind.UNRESTORABLE || event.until() != null)
+                .toList();
     }
 
     /** A rehearsal removes old records itself only if its identity may delete. */

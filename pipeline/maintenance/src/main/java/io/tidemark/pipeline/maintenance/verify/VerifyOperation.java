@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.maintenance.verify;
 
+import io.tidemark.pipeline.repository.catalog.journal.JournalEntry;
+import io.tidemark.pipeline.maintenance.change.Journaling;
 import static io.tidemark.pipeline.base.control.Await.await;
 import static io.tidemark.pipeline.base.control.Await.awaitList;
 
@@ -145,11 +147,28 @@ public record VerifyOperation(Site site, ClusterSettings cluster) {
                         .run(sources)
                         .ifPresent(reports::add);
             }
-            return new Verified(settings.name(), reports, null);
+            Verified verified = new Verified(settings.name(), reports, null);
+            record(repository, verified);
+            return verified;
         } catch (StoreException | TidemarkException | CryptoException failure) {
             return new Verified(settings.name(), reports, failure);
         } finally {
             sources.forEach(Repository::close);
+        }
+    }
+
+    /** A run that has read nothing and found nothing is no evidence. Nor is one whose identity may only read. */
+    private void record(Repository repository, Verified verified) {
+        long objects = verified.systems().stream().mapToLong(VerifyReport::objects).sum();
+        long left = verified.systems().stream().mapToLong(VerifyReport::left).sum();
+        RuntimeException fault = fault(List.of(verified));
+        if ((objects > 0 || fault != null) && verified.systems().stream().allMatch(one -> one.notRecorded() == null)) {
+            new Journaling(site, cluster).add(repository, () -> List.of(JournalEntry.of(
+                    JournalEntry.Kind.VERIFICATION,
+                    site.clock().instant(),
+                    verified.systems().stream().anyMatch(VerifyReport::isQuick) ? "verify --quick" : "verify",
+                    objects + " objects read" + (left == 0 ? "" : ", " + left + " left for the next run"),
+                    fault == null ? null : String.valueOf(fault.getMessage()).lines().findFirst().orElse(""))));
         }
     }
 

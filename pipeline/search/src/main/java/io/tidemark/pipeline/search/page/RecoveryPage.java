@@ -19,7 +19,9 @@ public final class RecoveryPage {
     private static final String STYLE = own("page.css");
     private static final String SCRIPT = own("page.js");
 
-    private RecoveryPage() {}
+    private static final String FOOTER = "All times are UTC. Written by Tidemark.";
+
+private RecoveryPage() {}
 
     /** Returns the page as a file to keep or to send. */
     public static String file(List<RepositoryMap> maps) {
@@ -27,13 +29,13 @@ public final class RecoveryPage {
                 ", ", maps.stream().map(RepositoryMap::cluster).distinct().toList());
         return page(
                 "file",
-                clusters.isEmpty() ? "Tidemark" : "Recovery of " + clusters,
+                clusters.isEmpty() ? "Tidemark" : "Recovery of " + clusters, FOOTER,
                 out -> maps.forEach(map -> new MapSection(map, out, null).write()));
     }
 
     /** Returns a page for a server. It reloads itself regularly, and gives its body the class {@code away} while it is out of date. */
     public static String live(String title, Consumer<Markup> content) {
-        return page("live", title, content);
+        return page("live", title, FOOTER, content);
     }
 
     /** Writes one repository into a live page. */
@@ -47,7 +49,7 @@ public final class RecoveryPage {
                 + "; img-src data:; connect-src 'self'; base-uri 'none'; form-action 'none'";
     }
 
-    private static String page(String kind, String title, Consumer<Markup> content) {
+    static String page(String kind, String title, String footer, Consumer<Markup> content) {
         Markup out = new Markup();
         out.open("html", "xmlns", "http://www.w3.org/1999/xhtml", "lang", "en").open("head");
         out.empty("meta", "charset", "utf-8")
@@ -61,7 +63,7 @@ public final class RecoveryPage {
                 .close();
         out.open("body", "class", kind).open("main");
         content.accept(out);
-        out.open("footer").text("All times are UTC. Written by Tidemark.").close();
+        out.element("footer", footer);
         out.close().own("script", SCRIPT).close().close();
         return "<!DOCTYPE html>\n" + out + "\n";
     }

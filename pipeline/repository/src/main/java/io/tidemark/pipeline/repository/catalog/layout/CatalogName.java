@@ -74,6 +74,7 @@ public sealed interface CatalogName {
         TIMELINE_MARK,
         EXPIRED_WAL,
         REHEARSAL,
+JOURNAL,
         DAMAGE,
         VERIFIED,
         PUBLISHED,

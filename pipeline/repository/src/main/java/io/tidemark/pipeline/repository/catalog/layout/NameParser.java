@@ -43,6 +43,9 @@ final class NameParser {
         if (name.startsWith("index/")) {
             return Optional.of(new CatalogName.Index(name.substring("index/".length())));
         }
+        if (name.startsWith(JournalName.PREFIX)) {
+            return Optional.of(new JournalName(name.substring(JournalName.PREFIX.length())));
+        }
         if (name.startsWith(RehearsalName.PREFIX)) {
             return Optional.of(new RehearsalName(name.substring(RehearsalName.PREFIX.length())));
         }

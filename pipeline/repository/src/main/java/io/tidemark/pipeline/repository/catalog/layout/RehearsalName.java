@@ -11,6 +11,9 @@ import java.time.Instant;
 public record RehearsalName(String stamp) implements CatalogName.Decision {
     public static final String PREFIX = "rehearsal/";
 
+    /** Each name begins with its year. So a listing with this prefix leaves out the {@link JournalName}s. */
+    public static final String WITHOUT_THE_JOURNAL = PREFIX + "2";
+
     public RehearsalName {
         if (!Stamp.isStamp(stamp)) {
             throw new IllegalArgumentException("not the name of a rehearsal: '" + stamp + "'");

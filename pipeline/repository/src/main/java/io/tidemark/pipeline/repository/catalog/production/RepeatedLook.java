@@ -214,7 +214,7 @@ public final class RepeatedLook {
 
     private List<String> recordPrefixes() {
         List<String> prefixes =
-                new ArrayList<>(List.of(Systems.ADMISSIONS, RehearsalName.PREFIX, LeavingNotice.PREFIX));
+                new ArrayList<>(List.of(Systems.ADMISSIONS, RehearsalName.WITHOUT_THE_JOURNAL, LeavingNotice.PREFIX));
         Optional.ofNullable(production)
                 .filter(system -> systems.stream().noneMatch(one -> one.system().equals(system)))
                 .ifPresent(system -> prefixes.add(system + "/"));

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.repository.catalog.rehearsal;
 
+import io.tidemark.pipeline.repository.catalog.journal.JournalEntry;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.tidemark.pipeline.base.hint.Message;
@@ -68,6 +69,18 @@ public record Rehearsal(
         Long rpo = measured.rpoMillis();
         return "passed" + (databases.isEmpty() ? "" : " for " + String.join(", ", databases)) + ", RTO "
                 + time(measured.rtoMillis()) + (rpo == null ? "" : ", RPO " + time(rpo));
+    }
+
+    JournalEntry entry() {
+        return new JournalEntry(
+                JournalEntry.Kind.REHEARSAL,
+                finished,
+                null,
+                host,
+                passed,
+                verdict() + (backup == null ? "" : "; from backup " + backup) + "; target: " + target,
+                measured == null ? null : measured.rtoMillis(),
+                measured == null ? null : measured.rpoMillis());
     }
 
     private static String time(long millis) {

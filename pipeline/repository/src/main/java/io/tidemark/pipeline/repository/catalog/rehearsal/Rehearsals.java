@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.repository.catalog.rehearsal;
 
+import io.tidemark.pipeline.repository.catalog.journal.Journal;
+import io.tidemark.pipeline.repository.catalog.journal.JournalEntry;
 import static io.tidemark.pipeline.base.control.Await.awaitDone;
 import static io.tidemark.pipeline.base.control.Await.awaitList;
 import static io.tidemark.pipeline.base.control.Await.awaitOptional;
@@ -67,7 +69,7 @@ public record Rehearsals(@Nullable Rehearsal last, @Nullable Rehearsal lastPasse
     }
 
     private static List<RehearsalName> newestFirst(SealedObjects objects, Instant now) {
-        return awaitList(objects.names(RehearsalName.PREFIX)
+        return awaitList(objects.names(RehearsalName.WITHOUT_THE_JOURNAL)
                         .mapNotNull(name -> ObjectNames.parse(name).orElse(null))
                         .ofType(RehearsalName.class))
                 .stream()
@@ -81,7 +83,16 @@ public record Rehearsals(@Nullable Rehearsal last, @Nullable Rehearsal lastPasse
                 .onErrorComplete(Unreadable::isAboutOneObject));
     }
 
-    /** Deletes the records that are not kept. Fails with the errors of the store. */
+    /** Returns an entry for each record that can be read. */
+    public static List<JournalEntry> entries(SealedObjects objects, Instant now) {
+        return entries(objects, newestFirst(objects, now));
+    }
+
+    private static List<JournalEntry> entries(SealedObjects objects, List<RehearsalName> names) {
+        return names.stream().flatMap(name -> read(objects, name).stream()).map(Rehearsal::entry).toList();
+    }
+
+    /** Moves the records that are not kept into the {@link Journal}. Fails with the errors of the store. */
     public static void prune(Repository repository, Instant now) {
         List<RehearsalName> all = newestFirst(repository.objects(), now);
         if (all.size() <= KEPT) {
@@ -92,10 +103,10 @@ public record Rehearsals(@Nullable Rehearsal last, @Nullable Rehearsal lastPasse
                         .filter(Rehearsal::passed)
                         .isPresent())
                 .findFirst();
-        for (RehearsalName old : all.subList(KEPT, all.size())) {
-            if (!passed.equals(Optional.of(old))) {
-                awaitDone(repository.store().delete(old.objectName()));
-            }
+        List<RehearsalName> old = all.subList(KEPT, all.size()).stream().filter(name -> !passed.equals(Optional.of(name))).toList();
+        if (!old.isEmpty()) {
+            new Journal(repository.objects()).add(entries(repository.objects(), old), now);
+            old.forEach(name -> awaitDone(repository.store().delete(name.objectName())));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.repository.catalog.rehearsal;
 
+import io.tidemark.pipeline.repository.catalog.journal.Journal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.pipeline.repository.catalog.Repository;
@@ -56,8 +57,9 @@ final class RehearsalsTest {
 
         Rehearsals.prune(repository, NOW);
 
-        assertThat(repository.objects().names(RehearsalName.PREFIX).count().block())
+        assertThat(repository.objects().names(RehearsalName.WITHOUT_THE_JOURNAL).count().block())
                 .isEqualTo(Rehearsals.KEPT + 1);
+assertThat(new Journal(repository.objects()).read().entries()).hasSize(52 - Rehearsals.KEPT - 1);
         assertThat(Rehearsals.of(repository.objects(), NOW)).isEqualTo(new Rehearsals(last, passed, NOW));
     }
 }
