@@ -122,7 +122,7 @@
     <jdk.argLine/>
     <!-- more options for the Java of the scenarios; a -DargLine on the command line does not reach it -->
     <scenarios.argLine/>
-    <test.argLine>-Xmx1g -XX:+AllowRedefinitionToAddDeleteMethods -XX:+EnableDynamicAgentLoading -Dio.netty.leakDetection.level=paranoid -Dio.netty.customResourceLeakDetector=io.tidemark.sinks.testing.CountingLeakDetector -Djunit.jupiter.extensions.autodetection.enabled=true -Dtidemark.effort=${tidemark.effort} ${test.limits}</test.argLine>
+    <test.argLine>-Xmx1g -Duser.timezone=UTC -XX:+AllowRedefinitionToAddDeleteMethods -XX:+EnableDynamicAgentLoading -Dio.netty.leakDetection.level=paranoid -Dio.netty.customResourceLeakDetector=io.tidemark.sinks.testing.CountingLeakDetector -Djunit.jupiter.extensions.autodetection.enabled=true -Dtidemark.effort=${tidemark.effort} ${test.limits}</test.argLine>
   </properties>
 
   <dependencyManagement>

@@ -1,10 +1,5 @@
 package io.tidemark.it.backup;
 
-import java.nio.file.Files;
-import java.util.Optional;
-import java.nio.file.Path;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
@@ -14,11 +9,16 @@ import io.tidemark.it.cluster.Ledger;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.pipeline.demo.scratch.PostgresServer;
 import io.tidemark.pipeline.demo.scratch.Programs;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -69,7 +69,7 @@ final class RecoveryTimeObjectiveTest {
     }
 
     private List<String> kinds() {
-        return Pattern.compile("\"backup\":\"(\\w+)\"")
+        return Pattern.compile("\"kind\":\"(\\w+)\",\"parent\"")
                 .matcher(cluster.run("info", "--json").output())
                 .results()
                 .map(found -> found.group(1))
@@ -122,7 +122,7 @@ final class RecoveryTimeObjectiveTest {
         cluster.killDaemons();
 
         String before = lockOfTheDaemon();
-Programs.Running restore = cluster.start(
+        Programs.Running restore = cluster.start(
                 "restore",
                 with(
                         "--delta",
@@ -130,10 +130,14 @@ Programs.Running restore = cluster.start(
                         "--to",
                         server.dataDirectory().toString(),
                         "--start",
+                        "--port=" + server.choosePort(),
                         "--yes",
                         programs(),
                         "--set=daemon.start=auto"));
-        Cluster.await(server, () -> lockOfTheDaemon().endsWith("\n") && !lockOfTheDaemon().equals(before), "a daemon");
+        Cluster.await(
+                server,
+                () -> lockOfTheDaemon().endsWith("\n") && !lockOfTheDaemon().equals(before),
+                "a daemon");
         long daemon = Long.parseLong(lockOfTheDaemon().split(" ", -1)[2]);
         assertThat(restore.process().descendants().map(ProcessHandle::pid))
                 .as("the processes of the restore")
@@ -141,13 +145,16 @@ Programs.Running restore = cluster.start(
         Programs.Outcome ended = restore.outcome(Duration.ofMinutes(1));
         assertThat(ended.exit()).as(ended.said()).isZero();
 
+        assertThat(ended.said()).contains("summarize_wal is off for this recovery");
         try (Connection session = server.connect()) {
-            assertThat(Cluster.text(session, "SHOW summarize_wal")).isEqualTo("off");
             cluster.start("daemon", with("--set=daemon.metrics=off"));
             ledger.write(session, 5);
             Cluster.archiveEverything(session);
             Cluster.execute(session, "CHECKPOINT");
-            Cluster.await(session, "SELECT current_setting('summarize_wal') = 'on'", "the summarizer is on");
+            Cluster.await(
+                    session,
+                    "SELECT setting = 'on' AND sourcefile LIKE '%auto.conf' FROM pg_settings WHERE name = 'summarize_wal'",
+                    "the summarizer is on");
             Cluster.execute(session, "CHECKPOINT");
             Cluster.await(session, "SELECT count(*) > 0 FROM pg_available_wal_summaries()", "it has written a summary");
         }
@@ -156,7 +163,8 @@ Programs.Running restore = cluster.start(
     /** Returns the line with which the last daemon has named its process; empty if there was none. */
     private String lockOfTheDaemon() {
         try (Stream<Path> files = Files.walk(cluster.directory().resolve("state"))) {
-            Optional<Path> lock = files.filter(file -> file.endsWith("daemon.lock")).findFirst();
+            Optional<Path> lock =
+                    files.filter(file -> file.endsWith("daemon.lock")).findFirst();
             return lock.isEmpty() ? "" : Files.readString(lock.get());
         } catch (IOException | UncheckedIOException changing) {
             return "";

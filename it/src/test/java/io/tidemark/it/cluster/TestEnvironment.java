@@ -35,7 +35,9 @@ public final class TestEnvironment {
     private int clusters;
 
     TestEnvironment() {
+        // Scenarios read the times that commands print.
         programs = Programs.in(scratch, Clock.systemUTC())
+                .with(Map.of("TZ", "UTC"))
                 .with(Shipped.installation().isPresent() ? realJava() : Map.of());
         product =
                 Product.at(shared.tidemark(), scratch, programs, scratch.root().resolve("tidemark.yaml"));

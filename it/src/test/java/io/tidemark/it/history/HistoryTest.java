@@ -172,12 +172,15 @@ final class HistoryTest {
     @MethodSource("seedsOfRescues")
     void extraBackups_giveTheRightRows_pushNoOtherOut_andExpire(long seed) throws Exception {
         brief.run(seed, Layout.drawn(Histories.random(seed)).withSummaries(), history -> {
-            Set<String> scheduled = Promises.of(history).backupsIn("first");
             Step.EXTRA_BACKUPS.run(history);
             Step.PROMOTE.run(history);
             Step.EXTRA_BACKUPS.run(history);
+            Set<String> all = Promises.of(history).backupsIn("first");
+            // The rule keeps two backups, and at most two are not extra ones.
             Step.EXPIRE.run(history);
-            assertThat(Promises.of(history).backupsIn("first")).hasSize(5).containsAll(scheduled);
+            assertThat(Promises.of(history).backupsIn("first"))
+                    .hasSizeGreaterThan(4)
+                    .isEqualTo(all);
             Step.RESTORE_COPY.run(history);
             if (Weeks.mayPass(history)) {
                 Step.WEEKS_PASS.run(history);

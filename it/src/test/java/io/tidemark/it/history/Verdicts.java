@@ -7,13 +7,11 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.tidemark.pipeline.demo.scratch.Programs;
 import io.tidemark.pipeline.repository.catalog.recovery.RecoveryWindow;
+import io.tidemark.pipeline.search.page.PageTime;
 import java.io.IOException;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -24,9 +22,6 @@ final class Verdicts {
     private static final String TIME = "([0-9-]{10})[ T]([0-9:]{8})";
     private static final Pattern WINDOW =
             Pattern.compile("\"first\".* can restore any moment from " + TIME + ".*? to " + TIME);
-
-    private static final DateTimeFormatter ON_THE_PAGE =
-            DateTimeFormatter.ofPattern("d MMMM yyyy, HH:mm", Locale.ENGLISH).withZone(ZoneOffset.UTC);
 
     private Verdicts() {}
 
@@ -88,8 +83,8 @@ final class Verdicts {
                 .contains(0.0);
         assertThat(daemon.page())
                 .contains("Every moment from <strong>"
-                        + ON_THE_PAGE.format(RecoveryWindow.firstSecond(window.from(), window.until()))
-                        + "</strong> to <strong>" + ON_THE_PAGE.format(window.until()) + "</strong>")
+                        + PageTime.inWords(RecoveryWindow.firstSecond(window.from(), window.until()))
+                        + "</strong> to <strong>" + PageTime.inWords(window.until()) + "</strong>")
                 .doesNotContain("Warning: ");
     }
 

@@ -3,6 +3,7 @@ package io.tidemark.it.history;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
@@ -48,7 +49,11 @@ final class Weeks {
 
     static void pass(History history) throws IOException, SQLException {
         history.archiveEverything();
-        Set<String> before = Promises.of(history).backupsIn("first");
+        Set<String> before = new TreeSet<>(Promises.of(history).backupsIn("first"));
+        // Extra backups expire after a day, so their grace period ends earlier.
+        backups(history).stream()
+                .filter(backup -> new JsonPrimitive("extra").equals(backup.get("kind")))
+                .forEach(backup -> before.remove(backup.get("label").getAsString()));
         // The window ends up beginning between the first two of these backups. The first one needs no older packs.
         List<String> kept = new ArrayList<>(List.of(backUpAfter(history, 8, List.of("--full"))));
         kept.add(backUpAfter(history, 8, RETENTION));
@@ -86,6 +91,12 @@ final class Weeks {
         return Cluster.label(backup);
     }
 
+    private static List<JsonObject> backups(History history) throws IOException {
+        return Verdicts.objects(Verdicts.json(history, "info"), "systems")
+                .flatMap(system -> Verdicts.objects(system, "backups"))
+                .toList();
+    }
+
     private static void requireNothingBut(History history, List<String> kept) throws IOException {
         List<String> names = names(history);
         Set<String> needed = new TreeSet<>(kept);
@@ -95,9 +106,7 @@ final class Weeks {
         finished.removeIf(label -> eras(history).noneMatch(era -> era.backups().containsKey(label)));
         assertThat(finished).as("the backups after the grace period").isEqualTo(needed);
 
-        List<JsonObject> backups = Verdicts.objects(Verdicts.json(history, "info"), "systems")
-                .flatMap(system -> Verdicts.objects(system, "backups"))
-                .toList();
+        List<JsonObject> backups = backups(history);
         List<String> left = new ArrayList<>(names);
         left.removeIf(name -> segment(name) == null && !name.contains("/pack/"));
         for (JsonObject backup : backups) {

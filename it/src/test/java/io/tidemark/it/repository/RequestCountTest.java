@@ -70,7 +70,7 @@ final class RequestCountTest {
             LIST .*/expired/
             PUT .*/expired/.*
             LIST .*/expired/
-            LIST rehearsal/
+            LIST rehearsal/2
             LIST index/reserve/
             """;
 

@@ -2,48 +2,49 @@ package io.tidemark.pipeline.cli;
 
 import static io.tidemark.pipeline.base.control.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import io.tidemark.pipeline.repository.catalog.testing.TestRepository;
-import io.tidemark.pipeline.repository.catalog.log.LogFactsField;
-import java.nio.file.Files;
-import io.tidemark.crypto.postgres.Lsn;
-import io.tidemark.pipeline.cli.console.GlobalOptions;
-import io.tidemark.pipeline.repository.catalog.manifest.ManifestLineWriter;
-import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
-import org.junit.jupiter.api.Test;
-import java.io.ByteArrayOutputStream;
-import java.time.Clock;
-import io.tidemark.pipeline.cli.command.Invocation;
-import java.time.Duration;
-import org.junit.jupiter.api.Tag;
-import java.nio.ByteBuffer;
-import com.google.gson.JsonObject;
-import java.time.ZoneOffset;
-import java.util.stream.IntStream;
-import io.tidemark.pipeline.repository.catalog.manifest.ManifestWriter;
-import java.time.Instant;
-import java.util.function.UnaryOperator;
-import io.tidemark.pipeline.repository.catalog.sealed.SealedObjects;
-import java.util.stream.Stream;
-import io.tidemark.pipeline.repository.catalog.layout.RehearsalName;
-import java.io.IOException;
-import com.google.gson.JsonParser;
-import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.sinks.ObjectName;
-import io.tidemark.pipeline.repository.catalog.sealed.Facts;
-import java.nio.file.Path;
-import io.tidemark.pipeline.repository.catalog.sealed.SealedBody;
-import io.tidemark.pipeline.postgres.wal.log.LogFacts;
+
 import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.cli.command.ExitCode;
-import java.util.ArrayList;
-import org.junit.jupiter.api.io.TempDir;
-import io.tidemark.pipeline.repository.catalog.rehearsal.Rehearsal;
+import io.tidemark.pipeline.cli.command.Invocation;
+import io.tidemark.pipeline.cli.command.Verb;
+import io.tidemark.pipeline.cli.console.GlobalOptions;
+import io.tidemark.pipeline.postgres.wal.log.LogFacts;
 import io.tidemark.pipeline.repository.catalog.Repository;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.List;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.repository.catalog.layout.RehearsalName;
+import io.tidemark.pipeline.repository.catalog.log.LogFactsField;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLineWriter;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestWriter;
+import io.tidemark.pipeline.repository.catalog.rehearsal.Rehearsal;
+import io.tidemark.pipeline.repository.catalog.sealed.Facts;
+import io.tidemark.pipeline.repository.catalog.sealed.SealedBody;
+import io.tidemark.pipeline.repository.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.repository.catalog.testing.Backups;
+import io.tidemark.pipeline.repository.catalog.testing.TestRepository;
 import io.tidemark.pipeline.repository.catalog.testing.Wal;
+import io.tidemark.sinks.ObjectName;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Plays more than 400 days under a retention that keeps three backups. Each day has one segment and one backup, which hold no real data. */
 @Tag("slow")
@@ -52,7 +53,8 @@ final class EvidenceTest {
     private static final Instant FIRST = Instant.parse("2025-06-01T02:00:00Z");
     private static final int DAYS = 430;
     private static final int DAY_OF_THE_GAP = 100;
-    private static final String RETENTION = " --set cluster.shop.retention.keep-last=3 --set cluster.shop.retention.grace=0s";
+    private static final String RETENTION =
+            " --set cluster.shop.retention.keep-last=3 --set cluster.shop.retention.grace=0s";
 
     @TempDir
     private Path directory;
@@ -69,46 +71,95 @@ final class EvidenceTest {
 
     private String run(int day, int code, String command) {
         TestCommands.Ended ended = at(day).run((command + " --config tidemark.yaml").split(" ", -1));
-        assertThat(ended.code().number()).as("%s%n%s%s", command, ended.out(), ended.err()).isEqualTo(code);
+        assertThat(ended.code().number())
+                .as("%s%n%s%s", command, ended.out(), ended.err())
+                .isEqualTo(code);
         return ended.out();
     }
 
     private void store(int firstDay, int days) {
         TestCommands commands = at(firstDay);
         Verb storing = context -> {
-            try (Repository repository = await(context.site().open(context.cluster(), context.configuration().repositories(List.of()).get(0)))) {
+            try (Repository repository = await(context.site()
+                    .open(
+                            context.cluster(),
+                            context.configuration().repositories(List.of()).get(0)))) {
                 IntStream.range(firstDay, firstDay + days).forEach(day -> storeDay(repository.objects(), day));
             }
             return ExitCode.DONE;
         };
-        commands.run(new Invocation(storing, new GlobalOptions("tidemark.yaml", List.of(), null, GlobalOptions.Verbosity.NORMAL)));
+        commands.run(new Invocation(
+                storing, new GlobalOptions("tidemark.yaml", List.of(), null, GlobalOptions.Verbosity.NORMAL)));
     }
 
     /** The first of a day's two segments has the backup. */
     private void storeDay(SealedObjects objects, int day) {
         for (int half = 0; half < (day == DAY_OF_THE_GAP ? 1 : 2); half++) {
-            put(objects, ObjectNames.segment(Backups.SYSTEM, Wal.segment(1, 1 + 2L * day + half)), "wal", new byte[] {1}, night(day),
-                    facts -> LogFactsField.into(facts.with("segmentSize", Wal.SIZE.bytes()).with("state", "plain"), LogFacts.NONE));
+            put(
+                    objects,
+                    ObjectNames.segment(Backups.SYSTEM, Wal.segment(1, 1 + 2L * day + half)),
+                    "wal",
+                    new byte[] {1},
+                    night(day),
+                    facts -> LogFactsField.into(
+                            facts.with("segmentSize", Wal.SIZE.bytes()).with("state", "plain"), LogFacts.NONE));
         }
         Lsn start = Wal.segment(1, 1 + 2L * day).start(Wal.SIZE);
         BackupLabel label = BackupLabel.of(night(day), day);
         ManifestWriter writer = new ManifestWriter();
         ByteArrayOutputStream text = new ByteArrayOutputStream();
-        text.writeBytes(writer.line(Backups.header(label.value(), 1, start.plus(40).toString(), start.plus(400).toString(), night(day).toString())));
+        text.writeBytes(writer.line(Backups.header(
+                label.value(),
+                1,
+                start.plus(40).toString(),
+                start.plus(400).toString(),
+                night(day).toString())));
         text.writeBytes(ManifestLineWriter.write(writer.footer()));
-        put(objects, ObjectNames.manifest(Backups.SYSTEM, label), "manifest", text.toByteArray(), night(day), facts -> facts);
+        put(
+                objects,
+                ObjectNames.manifest(Backups.SYSTEM, label),
+                "manifest",
+                text.toByteArray(),
+                night(day),
+                facts -> facts);
         backups.add(label.value());
         if (day % 7 == 0) {
             boolean passes = day % 70 != 0;
             Rehearsal rehearsal = new Rehearsal(
-                    night(day), night(day).plusSeconds(60), passes, "db1", "the end", List.of(), label,
-                    passes ? new Rehearsal.Measured(60_000, 5000L, 1, 1, 1, 1) : null, 1, passes ? null : "<b>amcheck</b> has failed", Backups.SYSTEM);
-            put(objects, RehearsalName.of(rehearsal.finished(), 0).objectName(), Rehearsal.KIND, rehearsal.content(), night(day), facts -> facts);
+                    night(day),
+                    night(day).plusSeconds(60),
+                    passes,
+                    "db1",
+                    "the end",
+                    List.of(),
+                    label,
+                    passes ? new Rehearsal.Measured(60_000, 5000L, 1, 1, 1, 1) : null,
+                    1,
+                    passes ? null : "<b>amcheck</b> has failed",
+                    Backups.SYSTEM);
+            put(
+                    objects,
+                    RehearsalName.of(rehearsal.finished(), 0).objectName(),
+                    Rehearsal.KIND,
+                    rehearsal.content(),
+                    night(day),
+                    facts -> facts);
         }
     }
 
-    private static void put(SealedObjects objects, ObjectName name, String kind, byte[] content, Instant written, UnaryOperator<Facts> more) {
-        await(objects.put(name, SealedBody.ofBytes(ByteBuffer.wrap(content), digest -> more.apply(TestRepository.facts(kind, digest, written)), objects.compress(1))));
+    private static void put(
+            SealedObjects objects,
+            ObjectName name,
+            String kind,
+            byte[] content,
+            Instant written,
+            UnaryOperator<Facts> more) {
+        await(objects.put(
+                name,
+                SealedBody.ofBytes(
+                        ByteBuffer.wrap(content),
+                        digest -> more.apply(TestRepository.facts(kind, digest, written)),
+                        objects.compress(1))));
     }
 
     private void play() throws IOException {
@@ -135,7 +186,11 @@ final class EvidenceTest {
     }
 
     private List<JsonObject> events(String kind, int firstDay, int lastDay) {
-        return JsonParser.parseString(run(DAYS - 1, 0, "timeline --json --from " + night(firstDay) + " --to " + night(lastDay + 1).minusSeconds(1)))
+        return JsonParser.parseString(run(
+                        DAYS - 1,
+                        0,
+                        "timeline --json --from " + night(firstDay) + " --to "
+                                + night(lastDay + 1).minusSeconds(1)))
                 .getAsJsonObject()
                 .getAsJsonArray("events")
                 .asList()
@@ -150,11 +205,16 @@ final class EvidenceTest {
         play();
         int first = DAYS - 400;
 
-        assertThat(events("backup", first, DAYS)).extracting(event -> event.get("subject").getAsString()).isEqualTo(backups.subList(first, DAYS));
+        assertThat(events("backup", first, DAYS))
+                .extracting(event -> event.get("subject").getAsString())
+                .isEqualTo(backups.subList(first, DAYS));
         assertThat(events("backup", 0, 10)).isEmpty();
         assertThat(events("rehearsal", first, DAYS))
                 .extracting(event -> event.has("rtoMillis") && event.get("good").getAsBoolean())
-                .isEqualTo(IntStream.range(first, DAYS).filter(day -> day % 7 == 0).mapToObj(day -> day % 70 != 0).toList());
+                .isEqualTo(IntStream.range(first, DAYS)
+                        .filter(day -> day % 7 == 0)
+                        .mapToObj(day -> day % 70 != 0)
+                        .toList());
         assertThat(events("verification", first, DAYS)).hasSize(8);
         assertThat(events("repository-key", first, DAYS)).hasSize(4);
         assertThat(events("unrestorable", first, DAYS)).singleElement().satisfies(gap -> {
@@ -164,7 +224,8 @@ final class EvidenceTest {
         assertThat(events("backup", 200, 290)).hasSize(91);
 
         String quarter = "timeline --from " + night(50) + " --to " + night(141);
-        assertThat(run(DAYS - 1, 0, quarter)).contains("Rehearsals: 13, of which 2 failed", "removed since", "box.key");
+        assertThat(run(DAYS - 1, 0, quarter))
+                .contains("Rehearsals: 13, of which 2 failed", "removed since", "key file \"box\"");
         String page = run(DAYS - 1, 0, quarter + " --html");
         assertThat(page).contains("&lt;b&gt;amcheck").doesNotContain("<b>");
         Files.writeString(Path.of("target/evidence.html"), page);

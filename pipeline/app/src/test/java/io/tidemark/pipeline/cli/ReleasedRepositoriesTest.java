@@ -42,6 +42,7 @@ final class ReleasedRepositoriesTest {
         "0eb3f72, 0, 215/ac845bb3",
         "65ff78c, 0, 269/2997bfa8",
         "65ff78c-branches, 4, 297/3a0ecdc8",
+        "65ff78c-extra, 4, 298/d40918ab",
         "6263415, 0, 228/3bff6684"
     })
     void repository_verifiesAsItDid_andRestoresTheSameFiles(String release, int verified, String relations)

@@ -32,6 +32,8 @@ final class ReleasedRepository {
             Instant.parse("2027-01-05T18:00:00Z"),
             "65ff78c-branches",
             Instant.parse("2027-01-05T18:00:00Z"),
+            "65ff78c-extra",
+            Instant.parse("2027-01-08T18:00:00Z"),
             "6263415",
             Instant.parse("2027-01-08T16:00:00Z"));
 

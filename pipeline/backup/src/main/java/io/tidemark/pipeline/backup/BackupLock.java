@@ -4,6 +4,7 @@ import io.tidemark.pipeline.backup.request.BackupEvent;
 import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.control.Await;
 import io.tidemark.pipeline.base.event.Event;
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.base.failure.Busy;
 import io.tidemark.pipeline.base.host.lock.LockFile;
 import io.tidemark.pipeline.runtime.Site;
@@ -16,7 +17,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -110,8 +110,7 @@ final class BackupLock implements AutoCloseable {
     /** Writes who has the lock. The identifier survives a full disk; other processes then only learn less about this one. */
     private static void say(LockFile lock, String id, Instant now) {
         try {
-            lock.write(id + "\nprocess " + ProcessHandle.current().pid() + ", since "
-                    + now.truncatedTo(ChronoUnit.SECONDS) + "\n");
+            lock.write(id + "\nprocess " + ProcessHandle.current().pid() + ", since " + HostTime.seconds(now) + "\n");
         } catch (IOException fullDisk) {
             return;
         }

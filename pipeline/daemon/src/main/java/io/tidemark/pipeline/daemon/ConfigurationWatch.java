@@ -5,8 +5,8 @@ import io.tidemark.pipeline.base.config.EffectiveConfiguration;
 import io.tidemark.pipeline.base.config.MetricsAddress;
 import io.tidemark.pipeline.base.event.Event;
 import io.tidemark.pipeline.base.event.EventLog;
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.base.failure.TidemarkException;
-import io.tidemark.pipeline.repository.catalog.text.UtcTime;
 import io.tidemark.pipeline.repository.json.Json;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -164,9 +164,9 @@ final class ConfigurationWatch implements StatusReport {
         @Override
         public List<String> text() {
             List<String> lines = new ArrayList<>();
-            lines.add("configuration    " + file + (read == null ? "" : ", read " + UtcTime.format(read)));
+            lines.add("configuration    " + file + (read == null ? "" : ", read " + HostTime.exact(read)));
             if (refused != null) {
-                lines.add("  a newer one was refused at " + UtcTime.format(refused.time()) + ": " + refused.error());
+                lines.add("  a newer one was refused at " + HostTime.exact(refused.time()) + ": " + refused.error());
             }
             if (metrics != null) {
                 lines.add("metrics          " + url(metrics));

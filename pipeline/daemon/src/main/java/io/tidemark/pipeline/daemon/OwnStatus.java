@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.daemon;
 
 import io.tidemark.pipeline.base.config.ProductVersion;
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.daemon.DaemonSetup.Kind;
 import io.tidemark.pipeline.repository.catalog.text.UtcTime;
 import java.nio.file.Path;
@@ -18,7 +19,7 @@ record OwnStatus(Kind kind, long pid, Instant since, Path socket) implements Sta
     @Override
     public List<String> text() {
         return List.of(
-                "daemon           process " + pid + " since " + UtcTime.format(since) + ", version "
+                "daemon           process " + pid + " since " + HostTime.exact(since) + ", version "
                         + ProductVersion.text(),
                 "started          " + (kind == Kind.SERVICE ? "as a service" : "in the background, by a command"),
                 "socket           " + socket);

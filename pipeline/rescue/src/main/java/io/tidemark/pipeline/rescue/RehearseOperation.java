@@ -33,7 +33,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneOffset;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -120,7 +120,7 @@ public final class RehearseOperation {
                     site.clock().instant(),
                     failure == null,
                     host(),
-                    request.goal().target().describe(ZoneOffset.UTC)
+                    request.goal().target().describe(ZoneId.systemDefault())
                             + (request.destination().keys().origins().contains(KeyChoice.Origins.LOST)
                                     ? ", without pg_tde's principal keys"
                                     : ""),

@@ -214,7 +214,7 @@ public final class Console {
      */
     public void remark(String text) {
         if (verbosity != Verbosity.QUIET) {
-            err.println("tidemark: " + Printable.of(text));
+            err.println("tidemark: note: " + Printable.of(text));
         }
     }
 

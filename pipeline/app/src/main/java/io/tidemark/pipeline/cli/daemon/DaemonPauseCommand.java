@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.cli.daemon;
 
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.DurationOption;
 import io.tidemark.pipeline.cli.command.ExitCode;
@@ -33,7 +34,7 @@ final class DaemonPauseCommand implements Verb {
         context.console()
                 .out()
                 .println("the jobs of cluster " + context.cluster().name()
-                        + (ends ? " run again" : " are paused until " + end)
+                        + (ends ? " run again" : " are paused until " + HostTime.exact(end))
                         + "; `tidemark daemon status` shows their next times within 10 seconds");
         return ExitCode.DONE;
     }

@@ -2,11 +2,11 @@ package io.tidemark.pipeline.cli.daemon;
 
 import io.tidemark.pipeline.base.event.Event;
 import io.tidemark.pipeline.base.event.EventLog;
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.base.event.Severity;
 import io.tidemark.pipeline.cli.text.StderrEvents;
 import io.tidemark.pipeline.daemon.StatusReport;
 import java.time.Clock;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -31,7 +31,7 @@ final class RecentWarnings implements EventLog, StatusReport {
     @Override
     public void report(Event event) {
         if (event.kind().severity().compareTo(Severity.WARN) >= 0) {
-            String line = clock.instant().truncatedTo(ChronoUnit.SECONDS) + " " + StderrEvents.line(event);
+            String line = HostTime.seconds(clock.instant()) + " " + StderrEvents.line(event);
             remember(
                     line.length() <= MOST_CHARACTERS
                             ? line

@@ -34,11 +34,13 @@ public record WithOwnDaemon(Verb verb) implements Verb {
         Sinks.One<Daemon> made = Sinks.one();
         Mono<Void> ended = sequential(() -> daemon(context))
                 .flatMap(Mono::justOrEmpty)
-                .doOnNext(made::tryEmitValue)
+                .doOnNext(daemon -> made.emitValue(daemon, Sinks.EmitFailureHandler.FAIL_FAST))
                 .flatMap(Daemon::run)
-                .doOnError(Throwable::printStackTrace).doOnError(why -> BackgroundStart.reportFailure(context.site().events(), why))
+                .doOnError(why -> BackgroundStart.reportFailure(context.site().events(), why))
                 .onErrorComplete()
-                .doFinally(signal -> made.tryEmitEmpty())
+                .doFinally(signal -> {
+                    var unused = made.tryEmitEmpty();
+                })
                 .cache();
         Disposable running = ended.subscribe();
         try {

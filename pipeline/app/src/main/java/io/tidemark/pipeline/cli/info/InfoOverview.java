@@ -2,6 +2,7 @@ package io.tidemark.pipeline.cli.info;
 
 import static java.util.Objects.requireNonNull;
 
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.base.hint.ClusterHints;
 import io.tidemark.pipeline.check.InfoOperation.Contents;
 import io.tidemark.pipeline.cli.text.Amounts;
@@ -53,8 +54,8 @@ final class InfoOverview {
             InfoText.add(lines, contents.rehearsals(), hints);
             moments(answer)
                     .restorePoints()
-                    .forEach(point -> lines.add(
-                            "  point       " + point.time() + "  " + Printable.of(String.join("", point.names()))));
+                    .forEach(point -> lines.add("  point       " + HostTime.exact(point.time()) + "  "
+                            + Printable.of(String.join("", point.names()))));
             lines.add("");
             table(system, contents.notes()).forEach(line -> lines.add("  " + line.stripTrailing()));
         }

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.cli.info;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.base.config.Concern;
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.check.InfoOperation.Contents;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Verdict;
@@ -13,20 +14,15 @@ import io.tidemark.pipeline.runtime.report.Printable;
 import io.tidemark.pipeline.search.Answer;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
 /** The lines that {@code info} begins with: the status with the recovery window, and the findings. */
 record InfoStatus(String cluster, List<Answer<Contents>> answers, List<Finding> findings, Instant now) {
-    private static final DateTimeFormatter SECONDS =
-            DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
     /** The long form has nothing more about these. */
     private static final Set<Concern> BRIEF = Set.of(Concern.WAL_OLD, Concern.BACKUP_OLD, Concern.REPOSITORY_FULL);
@@ -81,10 +77,10 @@ record InfoStatus(String cluster, List<Answer<Contents>> answers, List<Finding> 
         Instant until = requireNonNull(moments.until());
         Instant first = RecoveryWindow.firstSecond(requireNonNull(moments.from()), until);
         boolean hasWholeSecond = first.getNano() == 0;
-        return hasWholeSecond ? "from " + time(first) + " to " + time(until) : "to " + until;
+        return hasWholeSecond ? "from " + time(first) + " to " + time(until) : "to " + HostTime.exact(until);
     }
 
     static String time(Instant time) {
-        return SECONDS.format(time);
+        return HostTime.spaced(time);
     }
 }

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.cli.info;
 
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.base.event.Plural;
 import io.tidemark.pipeline.base.hint.ClusterHints;
 import io.tidemark.pipeline.check.InfoOperation.Contents;
@@ -26,12 +27,10 @@ import io.tidemark.pipeline.repository.catalog.production.WalLag;
 import io.tidemark.pipeline.repository.catalog.recovery.TimelinesInUse;
 import io.tidemark.pipeline.repository.catalog.rehearsal.Rehearsal;
 import io.tidemark.pipeline.repository.catalog.rehearsal.Rehearsals;
-import io.tidemark.pipeline.repository.catalog.text.UtcTime;
 import io.tidemark.pipeline.runtime.report.Printable;
 import io.tidemark.pipeline.search.Answer;
 import io.tidemark.pipeline.search.find.Recoverable;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -142,8 +141,8 @@ final class InfoText {
     }
 
     private static String text(Rehearsal one, Rehearsals all) {
-        return Printable.of(one.finished().truncatedTo(ChronoUnit.SECONDS) + " (" + WaitingWal.time(all.age(one))
-                + " ago) on " + one.host() + ", " + one.verdict());
+        return Printable.of(HostTime.seconds(one.finished()) + " (" + WaitingWal.time(all.age(one)) + " ago) on "
+                + one.host() + ", " + one.verdict());
     }
 
     private static void add(
@@ -214,24 +213,26 @@ final class InfoText {
             lines.add("    recovery  " + period(moments.from(), moments.until()));
         }
         lines.add("    commits   "
-                + (moments.lastCommit() == null ? "none in the archive" : "the last one at " + moments.lastCommit()));
+                + (moments.lastCommit() == null
+                        ? "none in the archive"
+                        : "the last one at " + HostTime.exact(moments.lastCommit())));
         moments.restorePoints()
-                .forEach(point -> lines.add(
-                        "    point     " + point.time() + "  " + Printable.of(String.join("", point.names()))));
+                .forEach(point -> lines.add("    point     " + HostTime.exact(point.time()) + "  "
+                        + Printable.of(String.join("", point.names()))));
     }
 
     private static String period(@Nullable Instant from, @Nullable Instant until) {
-        return from == null
+        return from == null || until == null
                 ? "none: there is no backup from which it could begin"
-                : "to any point in time from " + from + " to " + until;
+                : "to any point in time from " + HostTime.exact(from) + " to " + HostTime.exact(until);
     }
 
     private static String side(RivalWal.Side side) {
         return segments(side.segments())
                 + (side.last() == null ? "" : " to " + side.last())
                 + (side.node() == null ? "" : ", node " + Printable.of(side.node()))
-                + (side.archived() == null ? "" : ", archived from " + UtcTime.format(side.archived()))
-                + (side.lastArchived() == null ? "" : " to " + UtcTime.format(side.lastArchived()));
+                + (side.archived() == null ? "" : ", archived from " + HostTime.exact(side.archived()))
+                + (side.lastArchived() == null ? "" : " to " + HostTime.exact(side.lastArchived()));
     }
 
     private static void add(List<String> lines, Timeline timeline) {
@@ -288,7 +289,7 @@ final class InfoText {
         Tombstone expiring = backup.expiring();
         return (backup.held() ? ", held" : "")
                 + (backup.claimed() ? ", claimed by an instant recovery" : "")
-                + (expiring == null ? "" : ", expired: deleted after " + UtcTime.format(expiring.until()) + "");
+                + (expiring == null ? "" : ", expired: deleted after " + HostTime.exact(expiring.until()) + "");
     }
 
     private static String text(ManifestLine.@Nullable Header header) {
@@ -296,7 +297,7 @@ final class InfoText {
                 ? ""
                 : header.backup() + ", timeline " + header.timeline() + ", "
                         + header.start().lsn() + " to " + header.stop().lsn() + ", finished "
-                        + header.stop().time();
+                        + HostTime.exact(header.stop().time());
     }
 
     /** @param lastCommit time of the last commit in the backup; null if it is not known */
@@ -325,7 +326,7 @@ final class InfoText {
         lines.add("  stored      " + footer.packs() + (footer.packs() == 1 ? " pack, " : " packs, ")
                 + Amounts.size(detail.storedBytes()));
         lines.add("  bad blocks  " + footer.badBlocks());
-        lines.add("  last commit  " + (lastCommit == null ? "not known" : lastCommit));
+        lines.add("  last commit  " + (lastCommit == null ? "not known" : HostTime.exact(lastCommit)));
         return lines;
     }
 

@@ -1,17 +1,10 @@
 package io.tidemark.pipeline.cli.info;
 
-import io.tidemark.pipeline.restore.time.TimeReader;
-import io.tidemark.pipeline.search.timeline.Evidence;
-import io.tidemark.pipeline.workflow.evidence.EvidenceOperation;
-import java.util.stream.Collectors;
-import io.tidemark.pipeline.search.page.EvidencePage;
-import java.time.ZoneId;
-import java.io.PrintStream;
-import java.time.Instant;
 import static io.tidemark.pipeline.base.control.Await.awaitDone;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.base.config.ClusterSettings;
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.base.failure.StoreFailed;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.check.InfoOperation;
@@ -26,15 +19,23 @@ import io.tidemark.pipeline.maintenance.expire.Abandonment;
 import io.tidemark.pipeline.maintenance.expire.ExpireOperation;
 import io.tidemark.pipeline.repository.catalog.layout.BranchName;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.restore.time.TimeReader;
 import io.tidemark.pipeline.search.Answer;
+import io.tidemark.pipeline.search.page.EvidencePage;
 import io.tidemark.pipeline.search.page.RecoveryPage;
+import io.tidemark.pipeline.search.timeline.Evidence;
 import io.tidemark.pipeline.search.timeline.RecoveryMap;
 import io.tidemark.pipeline.search.timeline.RepositoryMap;
+import io.tidemark.pipeline.workflow.evidence.EvidenceOperation;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Instant;
+import java.time.ZoneId;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -51,7 +52,7 @@ import reactor.core.publisher.Mono;
             "tidemark timeline",
             "tidemark timeline --html shop.html      one file with a picture, for a browser or a mail",
             "tidemark timeline --json",
-"tidemark timeline --from 2027-01-01 --to 2027-04-01 --html q1.html    evidence for an auditor",
+            "tidemark timeline --from 2027-01-01 --to 2027-03-31 --html q1.html    evidence for an auditor",
             "tidemark timeline --abandon 2           timeline 2 was a trial: restores ignore it",
             "tidemark timeline --abandon 2 --undo    takes that back",
             "tidemark timeline --keep-branch NAME    after conflicting WAL: this branch is production"
@@ -75,11 +76,15 @@ public final class TimelineCommand implements Verb {
     @Option(
             names = "--from",
             paramLabel = "T",
-            description = "Report a period instead: its backups, rehearsals, verifications and key rotations, also those that have expired.")
+            description =
+                    "Report a period instead: its backups, rehearsals, verifications and key rotations, also those that have expired.")
     @Nullable
     String from;
 
-    @Option(names = "--to", paramLabel = "T", description = "With --from: the end of the period. Without it, the period ends now.")
+    @Option(
+            names = "--to",
+            paramLabel = "T",
+            description = "With --from: the end of the period, or its last day. Without it, the period ends now.")
     @Nullable
     String to;
 
@@ -118,7 +123,7 @@ public final class TimelineCommand implements Verb {
         if (from == null ? to != null : keep != null || abandon != null || undo || system != null) {
             throw new UsageError(
                     "a period needs --from, and goes only with --to, --repository, --json and --html",
-                    "for example `tidemark timeline --from 2027-01-01 --to 2027-04-01`");
+                    "for example `tidemark timeline --from 2027-01-01 --to 2027-03-31`");
         }
         if (from != null) {
             return report(context, from);
@@ -156,24 +161,35 @@ public final class TimelineCommand implements Verb {
         return InfoCommand.exitCode(answers);
     }
 
+    /** A day alone belongs to the period as a whole. */
+    private static String withTime(String typed, String timeOfDay) {
+        return typed.matches("\\d{4}-\\d\\d-\\d\\d") ? typed + " " + timeOfDay : typed;
+    }
+
     /** A report without one of its repositories would look complete, so it fails as that repository does. */
     private ExitCode report(CommandContext context, String first) {
-        ZoneId zone = ZoneId.systemDefault();
-        TimeReader times = new TimeReader(context.clock().withZone(zone));
+        TimeReader times = new TimeReader(context.clock().withZone(ZoneId.systemDefault()));
         EvidenceOperation period = new EvidenceOperation(
-                context.site(), context.cluster(), times.read(first), to == null ? Instant.MAX : times.read(to));
-        if (period.from().isAfter(period.to()) || period.from().isAfter(context.clock().instant())) {
-            throw new UsageError("--from " + Evidence.time(period.from(), zone) + " is after the end of the period, or in the future");
+                context.site(),
+                context.cluster(),
+                times.read(withTime(first, "00:00")),
+                to == null ? Instant.MAX : times.read(withTime(to, "23:59:59.999999")));
+        if (period.from().isAfter(period.to())
+                || period.from().isAfter(context.clock().instant())) {
+            throw new UsageError(
+                    "--from " + HostTime.spaced(period.from()) + " is after the end of the period, or in the future");
         }
-        List<Evidence> all = context.configuration().repositories(chosen).stream().map(period::of).toList();
+        List<Evidence> all = context.configuration().repositories(chosen).stream()
+                .map(period::of)
+                .toList();
         if (html != null) {
-            write(context, html, EvidencePage.file(all, zone));
+            write(context, html, EvidencePage.file(all));
         } else if (json) {
             all.forEach(context.console().out()::json);
         } else {
             PrintStream out = context.console().out().verbatim();
             out.println(all.stream()
-                    .map(one -> String.join("\n", EvidenceText.lines(one, zone)))
+                    .map(one -> String.join("\n", EvidenceText.lines(one)))
                     .collect(Collectors.joining("\n\n")));
         }
         return ExitCode.DONE;

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.cli.info;
 
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.cli.console.Console;
 import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.repository.catalog.recovery.RecoveryWindow;
@@ -14,8 +15,6 @@ import io.tidemark.pipeline.search.timeline.RepositoryMap;
 import io.tidemark.pipeline.search.timeline.RestoreLines;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -24,12 +23,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the report of {@code timeline} as text: first which moments can be restored, then the events of each timeline in the
- * order of time. All times are UTC.
+ * order of time.
  */
 final class TimelineText {
-    private static final DateTimeFormatter TIME =
-            DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
-    private static final String NO_TIME = " ".repeat("yyyy-MM-dd HH:mm:ss".length());
 
     private TimelineText() {}
 
@@ -44,7 +40,7 @@ final class TimelineText {
 
     private static List<String> summary(RepositoryMap repository) {
         List<String> lines = new ArrayList<>();
-        lines.add("cluster " + repository.cluster() + ", repository \"" + repository.repository() + "\", times in UTC");
+        lines.add("cluster " + repository.cluster() + ", repository \"" + repository.repository() + "\"");
         RecoveryMap map = repository.map();
         if (map == null) {
             lines.add("  " + Printable.of(String.valueOf(repository.problem())));
@@ -53,7 +49,7 @@ final class TimelineText {
         lines.addAll(answer(map));
         map.production().warning().ifPresent(warning -> lines.add("  WARNING          " + warning));
         map.lastCommit()
-                .ifPresent(commit -> lines.add("  last commit      " + TIME.format(commit) + ", "
+                .ifPresent(commit -> lines.add("  last commit      " + HostTime.spaced(commit) + ", "
                         + Amounts.time(Duration.between(commit, map.at()).abs()) + " ago"));
         map.damage().forEach(damage -> lines.add("  DAMAGED          " + Printable.of(damage)));
         map.doubts().forEach(doubt -> lines.add("  not known        " + Printable.of(doubt.toString())));
@@ -89,9 +85,9 @@ final class TimelineText {
                             : "  can be restored  NOTHING on the newest timeline: run `tidemark backup`");
         }
         return List.of("  can be restored  every moment from "
-                + TIME.format(RecoveryWindow.firstSecond(
+                + HostTime.spaced(RecoveryWindow.firstSecond(
                         newest.get().from(), newest.get().until())) + " to "
-                + TIME.format(newest.get().until()));
+                + HostTime.spaced(newest.get().until()));
     }
 
     private static String title(RecoveryMap map, Lane lane) {
@@ -101,14 +97,17 @@ final class TimelineText {
                 + (map.isAbandoned(lane) ? " (abandoned)" : "")
                 + (fork == null
                         ? ""
-                        : ", continues from timeline " + fork.parent().number() + " at " + TIME.format(fork.left())
+                        : ", continues from timeline " + fork.parent().number() + " at " + HostTime.spaced(fork.left())
                                 + (fork.promoted().equals(fork.left())
                                         ? ""
-                                        : ", promoted at " + TIME.format(fork.promoted())));
+                                        : ", promoted at " + HostTime.spaced(fork.promoted())));
     }
 
     private static String line(LaneRow row, @Nullable Instant until) {
-        return "  " + TIME.format(row.at()) + (until == null ? "    " + NO_TIME : " to " + TIME.format(until)) + "  "
-                + String.format(Locale.ROOT, "%-15s", row.kind()) + "  " + Printable.of(row.detail());
+        return "  " + HostTime.spaced(row.at())
+                + (until == null
+                        ? " ".repeat((" to " + HostTime.spaced(row.at())).length())
+                        : " to " + HostTime.spaced(until))
+                + "  " + String.format(Locale.ROOT, "%-15s", row.kind()) + "  " + Printable.of(row.detail());
     }
 }

@@ -1,11 +1,11 @@
 package io.tidemark.pipeline.cli.keys;
 
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.base.host.EnumWord;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.runtime.report.Printable;
 import io.tidemark.pipeline.search.keys.KeyHistory;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -76,8 +76,6 @@ final class KeyHistoryText {
     }
 
     static String time(@Nullable Instant time) {
-        return time == null
-                ? "an unknown time"
-                : time.truncatedTo(ChronoUnit.SECONDS).toString();
+        return time == null ? "an unknown time" : HostTime.seconds(time);
     }
 }

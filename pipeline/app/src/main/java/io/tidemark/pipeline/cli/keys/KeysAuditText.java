@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.cli.keys;
 
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.base.event.Plural;
 import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.keys.tde.PrincipalKeyUse;
@@ -188,8 +189,9 @@ public final class KeysAuditText {
 
     private static String range(Stretch stretch) {
         return stretch.first() + " to " + stretch.last() + ", " + stretch.segments()
-                + (stretch.segments() == 1 ? " segment" : " segments") + ", archived " + stretch.from() + " to "
-                + stretch.to();
+                + (stretch.segments() == 1 ? " segment" : " segments") + ", archived " + HostTime.exact(stretch.from())
+                + " to "
+                + HostTime.exact(stretch.to());
     }
 
     private static void add(List<String> lines, DestroyedKeyEffects destruction) {
@@ -211,7 +213,7 @@ public final class KeysAuditText {
         destruction
                 .servers()
                 .forEach(server -> lines.add("    IN USE    by node " + server.node() + " for "
-                        + String.join(", ", server.files()) + ", as of " + server.seen()
+                        + String.join(", ", server.files()) + ", as of " + HostTime.exact(server.seen())
                         + ": its server and its standbys ask for it when they start"));
         destruction
                 .leftOver()

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.cli.keys;
 
 import io.tidemark.crypto.keyset.Generation;
 import io.tidemark.crypto.keyset.Recipient;
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.base.hint.Message;
 import io.tidemark.pipeline.check.host.KeyEnd;
 import io.tidemark.pipeline.cli.command.CommandContext;
@@ -12,7 +13,6 @@ import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.keys.GenerationProblem;
 import io.tidemark.pipeline.keys.GenerationStatus;
 import io.tidemark.pipeline.maintenance.keyset.KeysetStatus;
-import io.tidemark.pipeline.repository.catalog.text.UtcTime;
 import io.tidemark.pipeline.repository.json.Json;
 import io.tidemark.pipeline.runtime.report.Printable;
 import io.tidemark.pipeline.workflow.keys.KeysOperation;
@@ -68,7 +68,7 @@ public final class KeysStatusCommand implements Verb {
         if (!json) {
             ends.forEach(end -> context.console()
                     .out()
-                    .println(Printable.of("ends          " + UtcTime.format(end.ends()) + "  " + end.described())));
+                    .println(Printable.of("ends          " + HostTime.exact(end.ends()) + "  " + end.described())));
         }
         warnOf(ends, context);
         return worst;
@@ -140,7 +140,7 @@ public final class KeysStatusCommand implements Verb {
                 ? (problem != null && problem.isForOtherKeys() ? "for other keys: " : "does not count: ")
                         + Printable.of(problem == null ? "" : problem.what())
                 : status.keys() + (status.keys() == 1 ? " key" : " keys") + ", made "
-                        + UtcTime.format(generation.created());
+                        + HostTime.exact(generation.created());
     }
 
     private record Result(

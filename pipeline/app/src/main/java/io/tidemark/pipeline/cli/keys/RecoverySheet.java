@@ -6,6 +6,7 @@ import io.tidemark.pipeline.base.config.EffectiveConfiguration;
 import io.tidemark.pipeline.base.config.ProxySettings;
 import io.tidemark.pipeline.base.config.RepositoryPlace;
 import io.tidemark.pipeline.base.config.TdeSettings;
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.base.host.ShellWord;
 import io.tidemark.pipeline.check.sheet.SheetOperation;
 import io.tidemark.pipeline.cli.command.CommandContext;
@@ -13,7 +14,6 @@ import io.tidemark.pipeline.keys.RecipientKey;
 import io.tidemark.pipeline.keys.tde.TdeFiles;
 import io.tidemark.pipeline.maintenance.init.InitReport;
 import io.tidemark.pipeline.maintenance.reencrypt.ReencryptionReport;
-import io.tidemark.pipeline.repository.catalog.text.UtcTime;
 import io.tidemark.pipeline.repository.json.Json;
 import io.tidemark.pipeline.restore.plan.PatroniSigns;
 import io.tidemark.pipeline.runtime.cluster.DataDirectorySystem;
@@ -70,7 +70,7 @@ public final class RecoverySheet {
                     + (Files.isDirectory(data.resolve(TdeFiles.DIRECTORY)) ? " with" : " without") + " pg_tde, in "
                     + Printable.of(data.toString()));
         }
-        lines.add("keyset        generation " + report.generation() + ", made " + UtcTime.format(report.created()));
+        lines.add("keyset        generation " + report.generation() + ", made " + HostTime.exact(report.created()));
         for (InitReport.Made made : report.repositories()) {
             lines.add("repository    " + made.name() + "  " + Printable.of(made.location()) + "  ("
                     + made.outcome().name().toLowerCase(Locale.ROOT) + ")");

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.cli.repository;
 
 import io.tidemark.pipeline.backup.BackupOperation.Expired;
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.base.event.Plural;
 import io.tidemark.pipeline.base.hint.Message;
 import io.tidemark.pipeline.cli.text.Amounts;
@@ -12,7 +13,6 @@ import io.tidemark.pipeline.maintenance.expire.HoldReport;
 import io.tidemark.pipeline.runtime.report.Printable;
 import io.tidemark.sinks.AccessRefused;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -100,7 +100,7 @@ public final class ExpireText {
             case REMOVED -> "removed       ";
         };
         return word + backup.label() + "  " + Printable.of(String.join("; ", backup.reasons()))
-                + (until == null ? "" : "; deleted after " + until.truncatedTo(ChronoUnit.SECONDS) + "");
+                + (until == null ? "" : "; deleted after " + HostTime.seconds(until) + "");
     }
 
     public static List<String> lines(HoldReport report) {

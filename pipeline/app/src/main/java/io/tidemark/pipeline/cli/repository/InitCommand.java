@@ -103,7 +103,7 @@ public final class InitCommand implements Verb {
             if (repository.place() instanceof RepositoryPlace.Cloud cloud) {
                 context.console()
                         .err()
-                        .println("tidemark: repository \"" + repository.name() + "\": " + cloud.limits());
+                        .println("tidemark: note: repository \"" + repository.name() + "\": " + cloud.limits());
             }
         }
         KeysStatusCommand.warnOf(new KeysOperation(context.site(), context.cluster()).ends(), context);

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.cli.repository;
 
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.base.hint.Message;
 import io.tidemark.pipeline.cli.info.ShownDamage;
 import io.tidemark.pipeline.cli.text.Amounts;
@@ -124,8 +125,10 @@ final class VerifyText {
                 lines,
                 "LOST TIME",
                 report.lost().stream()
-                        .map(lost -> "after " + lost.from()
-                                + (lost.until() == null ? ", until you take a new backup" : ", until " + lost.until())
+                        .map(lost -> "after " + HostTime.exact(lost.from())
+                                + (lost.until() == null
+                                        ? ", until you take a new backup"
+                                        : ", until " + HostTime.exact(lost.until()))
                                 + " (timeline " + lost.timeline().number() + ")")
                         .toList());
         add(

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.cli.restore;
 import static io.tidemark.pipeline.base.control.Await.awaitDone;
 import static java.util.Objects.requireNonNullElse;
 
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.base.hint.Message;
 import io.tidemark.pipeline.cli.command.CommandContext;
@@ -28,7 +29,6 @@ import io.tidemark.pipeline.runtime.report.Printable;
 import io.tidemark.pipeline.setup.units.ServerService;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -257,7 +257,7 @@ public final class FillingCommand implements Verb {
                         + (claim.started() == null
                                 ? ""
                                 : ", for " + claim.host() + ":" + claim.directory() + " since "
-                                        + claim.started().truncatedTo(ChronoUnit.SECONDS)))
+                                        + HostTime.seconds(claim.started())))
                 .toList();
         print(context, new Listing(found), lines.isEmpty() ? List.of("no filling claims a backup") : lines, List.of());
     }

@@ -161,7 +161,8 @@ public final class PromoteCommand implements Verb {
 
     /** Does the work in the daemon. Blocks. */
     public void runInDaemon(Site site, ClusterSettings cluster, ClusterHints hints, CallerOutput output) {
-        output.say("tidemark: the key server does not answer, so the daemon does this with the key in its memory");
+        output.say(
+                "tidemark: note: the key server does not answer, so the daemon does this with the key in its memory");
         Promotion.Result result =
                 new Promotion(site, cluster, order(), line -> output.say(hints.in(Printable.of(line)))).run();
         if (json) {

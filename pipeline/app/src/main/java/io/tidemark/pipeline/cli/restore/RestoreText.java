@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.cli.restore;
 
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.base.hint.ShownCommand;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.console.Console.Weight;
@@ -18,7 +19,6 @@ import io.tidemark.pipeline.runtime.report.Printable;
 import io.tidemark.pipeline.setup.units.ServerService;
 import java.time.Duration;
 import java.time.ZoneId;
-import java.time.temporal.ChronoUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +46,7 @@ record RestoreText(boolean verbose) {
         return "time        about " + Amounts.time(Duration.ofSeconds(estimate.seconds())) + ": files "
                 + Amounts.time(Duration.ofSeconds(estimate.fileSeconds())) + ", replay "
                 + Amounts.time(Duration.ofSeconds(estimate.replaySeconds())) + ", by the rehearsal of "
-                + estimate.rehearsed().truncatedTo(ChronoUnit.SECONDS) + " on " + estimate.host();
+                + HostTime.seconds(estimate.rehearsed()) + " on " + estimate.host();
     }
 
     void showFiles(CommandContext context, Restored done, Duration took) {

@@ -201,7 +201,7 @@ final class ScratchOptions {
 
             @Override
             public void remark(String text) {
-                context.console().err().println("tidemark: " + Printable.of(text));
+                context.console().err().println("tidemark: note: " + Printable.of(text));
             }
         };
     }

@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.cli.text;
 
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.cli.command.CommandContext;
-import io.tidemark.pipeline.repository.catalog.text.UtcTime;
 import io.tidemark.pipeline.restore.time.TimeReader;
 import io.tidemark.pipeline.runtime.EarlierRepository;
 import java.time.Instant;
@@ -36,7 +36,7 @@ public final class AsOfOption {
         Instant moment = new TimeReader(context.clock().withZone(ZoneId.systemDefault())).read(time);
         if (moment.isAfter(context.clock().instant())) {
             throw new UsageError(
-                    "--repository-as-of " + time + " is in the future: " + UtcTime.format(moment),
+                    "--repository-as-of " + time + " is in the future: " + HostTime.exact(moment),
                     "give a time before the objects were deleted");
         }
         List<String> buckets = EarlierRepository.buckets(context.configuration(), chosen);

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.cli.wal;
 
 import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.postgres.wal.BlockReference;
 import io.tidemark.pipeline.postgres.wal.WalRecord;
 import io.tidemark.pipeline.postgres.wal.rmgr.MainData;
@@ -149,13 +150,14 @@ final class WalRecordText {
             return completion(abort.completion());
         }
         if (data instanceof XactData.Prepare prepare) {
-            return prepare.time() + ", \"" + prepare.globalIdentifier() + "\" in database " + prepare.database();
+            return HostTime.exact(prepare.time()) + ", \"" + prepare.globalIdentifier() + "\" in database "
+                    + prepare.database();
         }
         return "";
     }
 
     private static String completion(XactData.Completion completion) {
-        StringBuilder text = new StringBuilder(completion.time().toString());
+        StringBuilder text = new StringBuilder(HostTime.exact(completion.time()));
         XactData.Prepared prepared = completion.prepared();
         if (prepared != null) {
             text.append(", prepared as xid ").append(prepared.xid());
@@ -177,15 +179,15 @@ final class WalRecordText {
 
     private static String log(XlogData data) {
         if (data instanceof XlogData.RestorePoint point) {
-            return "\"" + point.name() + "\", " + point.time();
+            return "\"" + point.name() + "\", " + HostTime.exact(point.time());
         }
         if (data instanceof XlogData.Checkpoint checkpoint) {
             return "redo " + checkpoint.redo() + ", timeline "
-                    + checkpoint.timeline().number() + ", " + checkpoint.time();
+                    + checkpoint.timeline().number() + ", " + HostTime.exact(checkpoint.time());
         }
         if (data instanceof XlogData.EndOfRecovery end) {
             return "timeline " + end.timeline().number() + " begins, after timeline "
-                    + end.previousTimeline().number() + ", " + end.time();
+                    + end.previousTimeline().number() + ", " + HostTime.exact(end.time());
         }
         if (data instanceof XlogData.ParameterChange change) {
             return "max_connections=" + change.maxConnections() + " max_worker_processes="

@@ -1,42 +1,41 @@
 package io.tidemark.pipeline.workflow.evidence;
 
+import static io.tidemark.pipeline.base.control.Await.await;
 import static io.tidemark.pipeline.base.control.Await.awaitOptional;
 
-import static io.tidemark.pipeline.base.control.Await.await;
-import java.util.ArrayList;
-import java.util.HashMap;
+import io.tidemark.pipeline.backup.tde.PlainTables;
+import io.tidemark.pipeline.base.config.ClusterSettings;
+import io.tidemark.pipeline.base.config.RepositorySettings;
+import io.tidemark.pipeline.base.event.HostTime;
+import io.tidemark.pipeline.keys.RecipientKey;
+import io.tidemark.pipeline.maintenance.keyset.KeyRoot;
+import io.tidemark.pipeline.maintenance.keyset.KeysetStatus;
+import io.tidemark.pipeline.repository.catalog.Repository;
 import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
+import io.tidemark.pipeline.repository.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.repository.catalog.journal.Journal;
-import io.tidemark.pipeline.repository.catalog.rehearsal.Rehearsals;
-import io.tidemark.pipeline.search.timeline.PresentEvents;
-import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
-import java.util.Comparator;
-import java.util.Map;
 import io.tidemark.pipeline.repository.catalog.journal.JournalEntry;
+import io.tidemark.pipeline.repository.catalog.layout.JournalName;
+import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.repository.catalog.production.SystemLife;
+import io.tidemark.pipeline.repository.catalog.production.SystemLives;
+import io.tidemark.pipeline.repository.catalog.rehearsal.Rehearsals;
+import io.tidemark.pipeline.runtime.Site;
+import io.tidemark.pipeline.runtime.cluster.DataDirectorySystem;
+import io.tidemark.pipeline.search.keys.AuditedSystem;
+import io.tidemark.pipeline.search.timeline.Evidence;
+import io.tidemark.pipeline.search.timeline.PresentEvents;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import io.tidemark.pipeline.maintenance.keyset.KeysetStatus;
-import io.tidemark.pipeline.runtime.cluster.DataDirectorySystem;
-import io.tidemark.pipeline.backup.tde.PlainTables;
-import io.tidemark.pipeline.repository.catalog.production.SystemLife;
-import io.tidemark.pipeline.keys.RecipientKey;
-import io.tidemark.pipeline.search.Answer;
-import java.time.ZoneId;
-import java.time.Instant;
-import io.tidemark.pipeline.repository.catalog.holdings.RootInfo;
-import io.tidemark.pipeline.runtime.Site;
-import io.tidemark.pipeline.repository.catalog.Repository;
-import java.util.Collections;
-import io.tidemark.pipeline.base.config.ClusterSettings;
-import io.tidemark.pipeline.search.timeline.Evidence;
-import io.tidemark.pipeline.repository.catalog.layout.JournalName;
-import io.tidemark.pipeline.search.keys.AuditedSystem;
-import java.util.List;
-import io.tidemark.pipeline.maintenance.keyset.KeyRoot;
-import io.tidemark.pipeline.repository.catalog.production.SystemLives;
 import org.jspecify.annotations.Nullable;
-import io.tidemark.pipeline.base.config.RepositorySettings;
-import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 
 /** Joins the journal of a repository with what the repository still shows by itself. Blocks. */
 public record EvidenceOperation(Site site, ClusterSettings cluster, Instant from, Instant to) {
@@ -55,7 +54,8 @@ public record EvidenceOperation(Site site, ClusterSettings cluster, Instant from
 
     private Evidence read(Repository repository) {
         Instant now = site.clock().instant();
-        PresentEvents present = PresentEvents.of(repository, RootInfo.of(repository).systems());
+        PresentEvents present =
+                PresentEvents.of(repository, RootInfo.of(repository).systems());
         // The records of rehearsals move into the journal, so they are read first.
         List<JournalEntry> shown = new ArrayList<>(Rehearsals.entries(repository.objects(), now));
         shown.addAll(present.all());
@@ -69,8 +69,11 @@ public record EvidenceOperation(Site site, ClusterSettings cluster, Instant from
                 .map(JournalEntry::at)
                 .min(Comparator.naturalOrder())
                 .filter(from::isBefore)
-                .ifPresent(first -> unknown.add(0, "The first record is of " + Evidence.time(first, ZoneId.systemDefault()) + ". Records stay for "
-                        + Journal.KEPT.toDays() + " days, and releases up to 1.4.0 have kept none of what they deleted."));
+                .ifPresent(first -> unknown.add(
+                        0,
+                        "The first record is of " + HostTime.spaced(first) + ". Records stay for "
+                                + Journal.KEPT.toDays()
+                                + " days, and releases up to 1.4.0 have kept none of what they deleted."));
         if (journal.unreadable() > 0) {
             unknown.add(0, "Records that are corrupt or cannot be read: " + journal.unreadable() + ".");
         }
@@ -92,32 +95,46 @@ public record EvidenceOperation(Site site, ClusterSettings cluster, Instant from
                         .sorted(Comparator.comparing(JournalEntry::at).thenComparing(JournalEntry::subject))
                         .toList(),
                 keys(repository, captures),
-                production == null || captures.isEmpty() ? null : plainTables(repository, present.systems(), production.system()),
+                production == null || captures.isEmpty()
+                        ? null
+                        : plainTables(repository, present.systems(), production.system()),
                 unknown);
     }
 
     private static JournalEntry asPast(JournalEntry entry) {
         return entry.kind() != JournalEntry.Kind.BACKUP
                 ? entry
-                : new JournalEntry(entry.kind(), entry.at(), null, entry.subject(), entry.good(), entry.detail() + "; removed since", null, null);
+                : new JournalEntry(
+                        entry.kind(),
+                        entry.at(),
+                        null,
+                        entry.subject(),
+                        entry.good(),
+                        entry.detail() + "; removed since",
+                        null,
+                        null);
     }
 
     private List<String> keys(Repository repository, List<AuditedSystem.Capture> captures) {
         KeysetStatus keyset = KeysetStatus.ofNewest(
                 site.keysets(cluster), new KeyRoot(repository.name(), repository.requirement(), repository.store()));
         return Stream.concat(
-                        keyset.recipients().stream().map(recipient -> "The repository is decrypted by " + RecipientKey.of(recipient).described()),
+                        keyset.recipients().stream()
+                                .map(recipient -> "The repository is decrypted by "
+                                        + RecipientKey.of(recipient).described()),
                         captures.stream()
                                 .filter(capture -> capture.problem() == null)
                                 .max(Comparator.comparing(AuditedSystem.Capture::written))
                                 .stream()
                                 .flatMap(newest -> newest.principals().values().stream())
-                                .map(key -> "pg_tde has its principal key " + key.key() + " at provider " + key.provider() + " (" + key.type() + ")")
+                                .map(key -> "pg_tde has its principal key " + key.key() + " at provider "
+                                        + key.provider() + " (" + key.type() + ")")
                                 .distinct())
                 .toList();
     }
 
-    private @Nullable List<String> plainTables(Repository repository, List<Inventory> systems, SystemIdentifier production) {
+    private @Nullable List<String> plainTables(
+            Repository repository, List<Inventory> systems, SystemIdentifier production) {
         Optional<Header> newest = systems.stream()
                 .filter(system -> system.system().equals(production))
                 .flatMap(system -> system.keptBackups().stream())
@@ -125,8 +142,11 @@ public record EvidenceOperation(Site site, ClusterSettings cluster, Instant from
         return newest.flatMap(backup -> awaitOptional(PlainTables.withRows(repository.objects(), backup, site.cpu())))
                 .map(found -> Stream.concat(
                                 found.tables().stream(),
-                                Stream.of("and " + (found.count() - found.tables().size()) + " more")
-                                        .filter(any -> found.count() > found.tables().size()))
+                                Stream.of("and "
+                                                + (found.count()
+                                                        - found.tables().size()) + " more")
+                                        .filter(any ->
+                                                found.count() > found.tables().size()))
                         .toList())
                 .orElse(null);
     }

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.workflow.keys;
 
 import io.tidemark.pipeline.base.config.ClusterSettings;
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.base.event.Progress;
 import io.tidemark.pipeline.base.failure.SystemWords;
 import io.tidemark.pipeline.keys.RecipientKey;
@@ -13,7 +14,6 @@ import io.tidemark.pipeline.search.keys.AuditedSystem;
 import io.tidemark.pipeline.search.keys.DestroyedKeyEffects;
 import io.tidemark.pipeline.search.keys.KeyName;
 import io.tidemark.pipeline.workflow.keys.KeyNeed.Kind;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -154,7 +154,7 @@ public final class KeyNeeds {
                     .forEach(server -> add.accept(
                             ofServers,
                             "node " + server.node() + " had it when it was last seen, at "
-                                    + server.seen().truncatedTo(ChronoUnit.SECONDS)));
+                                    + HostTime.seconds(server.seen())));
             found.wal().stream()
                     .findFirst()
                     .ifPresent(wal ->

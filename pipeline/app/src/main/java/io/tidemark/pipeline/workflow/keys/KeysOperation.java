@@ -1,12 +1,9 @@
 package io.tidemark.pipeline.workflow.keys;
 
-import io.tidemark.crypto.keyset.Recipient;
-import io.tidemark.pipeline.repository.catalog.journal.JournalEntry;
-import io.tidemark.pipeline.maintenance.change.Journaling;
-import java.util.stream.Collectors;
 import static io.tidemark.pipeline.base.control.Await.await;
 import static io.tidemark.pipeline.base.control.Await.awaitOptional;
 
+import io.tidemark.crypto.keyset.Recipient;
 import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.config.RepositorySettings;
 import io.tidemark.pipeline.base.event.Progress;
@@ -20,6 +17,7 @@ import io.tidemark.pipeline.keys.RecipientChoice;
 import io.tidemark.pipeline.keys.RecipientKey;
 import io.tidemark.pipeline.keys.tde.TdeDirectory;
 import io.tidemark.pipeline.keys.tde.TdeFiles;
+import io.tidemark.pipeline.maintenance.change.Journaling;
 import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.init.Initialise;
 import io.tidemark.pipeline.maintenance.keyset.KeyRoot;
@@ -29,6 +27,7 @@ import io.tidemark.pipeline.maintenance.keyset.KeysetStatus;
 import io.tidemark.pipeline.maintenance.keyset.RecipientStanding;
 import io.tidemark.pipeline.maintenance.keyset.RotationReport;
 import io.tidemark.pipeline.repository.catalog.Repository;
+import io.tidemark.pipeline.repository.catalog.journal.JournalEntry;
 import io.tidemark.pipeline.repository.catalog.production.Production;
 import io.tidemark.pipeline.repository.catalog.production.SystemLives;
 import io.tidemark.pipeline.runtime.Site;
@@ -43,6 +42,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
@@ -110,12 +110,16 @@ public record KeysOperation(Site site, ClusterSettings cluster) {
                 case READDRESSED -> "the same keys";
                 default -> "an interrupted change was completed";
             };
-            new Journaling(site, cluster).addEverywhere(JournalEntry.of(
-                    JournalEntry.Kind.REPOSITORY_KEY,
-                    site.clock().instant(),
-                    "generation " + report.generation(),
-                    what + ", for " + report.recipients().stream().map(Recipient::name).collect(Collectors.joining(", ")),
-                    null));
+            new Journaling(site, cluster)
+                    .addEverywhere(JournalEntry.of(
+                            JournalEntry.Kind.REPOSITORY_KEY,
+                            site.clock().instant(),
+                            "generation " + report.generation(),
+                            what + ", for "
+                                    + report.recipients().stream()
+                                            .map(Recipient::name)
+                                            .collect(Collectors.joining(", ")),
+                            null));
         }
         return report;
     }

@@ -9,6 +9,7 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.archive.Origin;
 import io.tidemark.pipeline.archive.WalOperations;
 import io.tidemark.pipeline.base.config.ClusterSettings;
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.base.failure.SystemWords;
 import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.keys.tde.TdeDirectory;
@@ -208,7 +209,7 @@ final class ServerNeeds {
                 .orElseThrow()
                 .plusSeconds(3 * checkpointTimeout.toSeconds());
         return standbys.size() > localStandbys && site.clock().instant().isBefore(settled)
-                ? Optional.of("until " + settled + ", " + standby.text(0)
+                ? Optional.of("until " + HostTime.exact(settled) + ", " + standby.text(0)
                         + " may replay WAL from before the oldest backup if it crashes")
                 : Optional.empty();
     }

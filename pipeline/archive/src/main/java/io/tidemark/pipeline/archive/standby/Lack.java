@@ -2,6 +2,7 @@ package io.tidemark.pipeline.archive.standby;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.base.event.Plural;
 import io.tidemark.pipeline.base.failure.SystemWords;
 import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
@@ -49,7 +50,9 @@ public record Lack(String words, Lsn reach, @Nullable Instant latest) {
         return new Lack(
                 "repository \"" + repository + "\" has " + (found.isComplete() ? "" : "at least ")
                         + Plural.of(found.count(), "commit") + " after " + search.position()
-                        + (found.latest() == null || !found.isComplete() ? "" : ", up to " + found.latest()),
+                        + (found.latest() == null || !found.isComplete()
+                                ? ""
+                                : ", up to " + HostTime.exact(found.latest())),
                 search.reach(),
                 found.latest());
     }

@@ -7,6 +7,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.repository.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.repository.catalog.log.Commits;
 import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
@@ -47,7 +48,7 @@ public final class OtherTimelines {
                     : Commits.last(log, span).map(Map.Entry::getValue).orElse(own);
             if (order > 0 && last.isAfter(own)) {
                 return Optional.of(new Lack(
-                        "repository \"" + repository + "\" has commits up to " + last + " on timeline "
+                        "repository \"" + repository + "\" has commits up to " + HostTime.exact(last) + " on timeline "
                                 + span.timeline().number() + ", which this standby cannot follow",
                         LogSpan.END,
                         last));

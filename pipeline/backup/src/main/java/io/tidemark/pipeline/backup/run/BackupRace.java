@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.backup.run;
 
 import io.tidemark.pipeline.backup.request.BackupParts;
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.base.failure.Busy;
 import io.tidemark.pipeline.repository.catalog.expiry.Intent;
 import io.tidemark.pipeline.repository.catalog.expiry.RunningBackups;
@@ -89,8 +90,8 @@ final class BackupRace {
         Intent other = sign.intent();
         return new Busy(
                 "another backup of this cluster is running: node " + other.node() + " takes " + other.label()
-                        + " since " + other.started(),
-                "wait until it has ended. If it was killed, it counts as ended from " + sign.until()
+                        + " since " + HostTime.exact(other.started()),
+                "wait until it has ended. If it was killed, it counts as ended from " + HostTime.exact(sign.until())
                         + " on; --force begins at once");
     }
 }

@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.backup.run;
 
-import java.util.concurrent.ConcurrentHashMap;
 import static io.tidemark.pipeline.base.control.Await.await;
 import static io.tidemark.pipeline.base.control.Await.awaitCleanUp;
 import static io.tidemark.pipeline.base.control.Await.awaitDone;
@@ -52,6 +51,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.backup.tde;
 
 import static java.util.Objects.requireNonNull;
-import java.util.function.Predicate;
+
 import io.tidemark.crypto.postgres.RelFileLocator;
 import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.postgres.wal.heap.CatalogChange;
@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
@@ -38,7 +39,7 @@ public final class PlainTables {
     private long count;
 
     private PlainTables(Predicate<StoredFile> mayBeEncrypted) {
-this.mayBeEncrypted = mayBeEncrypted;
+        this.mayBeEncrypted = mayBeEncrypted;
     }
 
     /**
@@ -64,7 +65,8 @@ this.mayBeEncrypted = mayBeEncrypted;
                 .flatMap(any -> of(objects, backup, file -> file.size() == 0, cpu));
     }
 
-    private static Mono<TdeSummary.Files> of(SealedObjects objects, Header backup, Predicate<StoredFile> mayBeEncrypted, Scheduler cpu) {
+    private static Mono<TdeSummary.Files> of(
+            SealedObjects objects, Header backup, Predicate<StoredFile> mayBeEncrypted, Scheduler cpu) {
         SystemIdentifier system = backup.cluster().systemIdentifier();
         return Mono.defer(() -> new BackupNames(objects, system, backup, cpu).read())
                 .filter(rows -> !rows.isEmpty())

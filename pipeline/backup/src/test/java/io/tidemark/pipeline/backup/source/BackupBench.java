@@ -65,6 +65,10 @@ public final class BackupBench implements AutoCloseable {
     BackupDefaults.Changes changes = BackupDefaults.Changes.COMPARE;
     BackupKind wanted = BackupKind.INCREMENTAL;
 
+    /** The run of the schedule; null if a person takes the backup. */
+    @Nullable
+    String slot;
+
     EventLog events = EventLog.silent();
 
     @Nullable
@@ -124,7 +128,7 @@ public final class BackupBench implements AutoCloseable {
                 directory -> new PrincipalKeys(provider -> new FileKeyProvider(provider.name(), keyRing, files)),
                 TdeSettings.InternalKeys.KEPT);
         BackupParts.Claim claim =
-                new BackupParts.Claim("bench", null, BackupParts.Rivals.RESPECTED, "", SavedSettings.NONE);
+                new BackupParts.Claim("bench", slot, BackupParts.Rivals.RESPECTED, "", SavedSettings.NONE);
         return new BackupParts(
                 to,
                 wanted,

@@ -131,6 +131,31 @@ final class SummarizedBackupTest {
         }
     }
 
+    @Test
+    void changeThatNoSummaryNames_isStoredByAScheduledBackupWithinAWeek() throws IOException {
+        bench.slot = "nightly";
+        byte[] before = content(run(), TABLE);
+        bench.cluster.relation(TABLE, 0, PAGES);
+        byte[] trusted = withPages(before, TABLE, page -> page < FIRST_CHUNK);
+
+        for (int day = 1; day <= 7; day++) {
+            backups = day * 24;
+            bench.wanted = day < 7 ? BackupKind.INCREMENTAL : BackupKind.EXTRA;
+            summarize(new MadeSummary().main(RELATION, NO_LIMIT, 1));
+            assertThat(Arrays.mismatch(content(run(), TABLE), trusted))
+                    .as("day %d", day)
+                    .isEqualTo(-1);
+        }
+        bench.wanted = BackupKind.INCREMENTAL;
+        summarize(new MadeSummary().main(RELATION, NO_LIMIT, 1));
+        BackupResult weekly = run();
+
+        assertAsOnDisk(weekly, TABLE);
+        assertThat(summaries(weekly).changesWhy()).contains("once a week");
+        summarize(new MadeSummary().main(RELATION, NO_LIMIT, 1));
+        assertThat(summaries(run()).changes()).isEqualTo(BackupDefaults.Changes.SUMMARIES);
+    }
+
     private void assertDigestsOf(byte[] expected, BackupResult backup) {
         BackupLabel label = backup.header().label();
         PageList digests = requireNonNull(

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.base.event;
 
 import io.tidemark.pipeline.base.failure.SystemWords;
 import io.tidemark.pipeline.base.hint.ClusterHints;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +35,7 @@ public record Event(
 
     public Event with(String name, @Nullable Object value) {
         List<Field> more = new ArrayList<>(fields);
-        more.add(new Field(name, String.valueOf(value)));
+        more.add(new Field(name, value instanceof Instant time ? HostTime.exact(time) : String.valueOf(value)));
         return new Event(kind, more, cause);
     }
 

@@ -7,6 +7,7 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.base.config.Concern;
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.base.event.Plural;
 import io.tidemark.pipeline.base.failure.FailureKind;
 import io.tidemark.pipeline.base.failure.IntegrityFailed;
@@ -34,7 +35,6 @@ import io.tidemark.pipeline.repository.catalog.timeline.WalReach;
 import io.tidemark.pipeline.runtime.cluster.FirstBackup;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -369,7 +369,7 @@ record RepositoryHealth(Observation seen, Observation.Repository repository, Fin
         found.otherwise(Verdict.OK, Concern.REPOSITORY_BEHIND);
     }
 
-    private static Instant at(@Nullable Instant time) {
-        return requireNonNull(time).truncatedTo(ChronoUnit.SECONDS);
+    private static String at(@Nullable Instant time) {
+        return HostTime.seconds(requireNonNull(time));
     }
 }

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.check.health;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.base.config.Concern;
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.base.event.Plural;
 import io.tidemark.pipeline.base.failure.FailureKind;
 import io.tidemark.pipeline.base.hint.ShownCommand;
@@ -19,7 +20,6 @@ import io.tidemark.pipeline.repository.catalog.holdings.RootInfo.Timeline;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.repository.catalog.production.Outlook;
 import io.tidemark.pipeline.repository.catalog.recovery.RecoveryWindow;
-import io.tidemark.pipeline.repository.catalog.text.UtcTime;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -183,6 +183,6 @@ record StoredHealth(Observation.Repository repository, Outlook outlook, Findings
     private static String side(RivalWal.Side side) {
         return side.segments() + (side.segments() == 1 ? " segment" : " segments") + " of node "
                 + (side.node() == null ? "unknown" : side.node())
-                + (side.archived() == null ? "" : ", archived from " + UtcTime.format(side.archived()) + " on,");
+                + (side.archived() == null ? "" : ", archived from " + HostTime.exact(side.archived()) + " on,");
     }
 }

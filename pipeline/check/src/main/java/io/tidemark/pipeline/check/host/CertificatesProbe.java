@@ -5,6 +5,7 @@ import static io.tidemark.pipeline.base.control.Await.awaitEach;
 
 import io.tidemark.kmip.tls.CertificateFacts;
 import io.tidemark.pipeline.base.config.Concern;
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Probe;
 import io.tidemark.pipeline.check.probe.ProbeReport;
@@ -100,7 +101,7 @@ public record CertificatesProbe(List<ExaminedServer> servers, Clock clock) imple
                     .warn(
                             whose + facts.shown() + " "
                                     + (facts.left(clock.instant()).isNegative()
-                                            ? "expired at " + facts.notAfter()
+                                            ? "expired at " + HostTime.exact(facts.notAfter())
                                             : "expires in " + days(facts)),
                             "renew it before it expires: changed files are read again, so no restart is needed");
         }

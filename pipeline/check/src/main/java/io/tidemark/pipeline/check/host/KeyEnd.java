@@ -3,6 +3,7 @@ package io.tidemark.pipeline.check.host;
 import static io.tidemark.pipeline.base.control.Await.awaitOptional;
 
 import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.keys.ConfiguredKeys;
 import io.tidemark.pipeline.keys.provider.KeyProvider;
@@ -12,7 +13,6 @@ import io.tidemark.pipeline.keys.tde.PrincipalKeys;
 import io.tidemark.pipeline.keys.tde.TdeFiles;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -92,7 +92,7 @@ public record KeyEnd(Use use, String provider, String key, Instant ends, How how
                     case DEACTIVATED -> "its server will deactivate ";
                 }
                 + described() + " at "
-                + ends.truncatedTo(ChronoUnit.SECONDS)
+                + HostTime.seconds(ends)
                 + (use == Use.REPOSITORY_KEY
                         ? ", which can stop archiving"
                         : ", which can keep PostgreSQL from starting");

@@ -4,6 +4,7 @@ import static io.tidemark.pipeline.base.control.Await.awaitEach;
 
 import io.tidemark.kmip.tls.CertificateFacts;
 import io.tidemark.pipeline.base.config.Concern;
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.base.event.Plural;
 import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.check.probe.Probe;
@@ -43,7 +44,8 @@ public record TdeCertificatesProbe(Flux<TdeCertificates.OfProvider> providers, C
                 .warn(
                         which
                                 + (left.isNegative()
-                                        ? "expired at " + facts.notAfter() + ": the server may not start again"
+                                        ? "expired at " + HostTime.exact(facts.notAfter())
+                                                + ": the server may not start again"
                                         : "expires in " + Plural.of(left.toDays(), "day")
                                                 + ": after that the server may not start again"),
                         found.role() == ProviderCertificates.Role.SERVER

@@ -4,6 +4,7 @@ import static io.tidemark.pipeline.base.control.Await.await;
 
 import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
 import io.tidemark.pipeline.base.control.Await;
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.base.failure.KeysFailed;
 import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.base.hint.ShownCommand;
@@ -23,7 +24,6 @@ import io.tidemark.pipeline.search.keys.KeyAudit;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -119,8 +119,8 @@ public record OldKeysProbe(CheckedRepository checked, Path dataDirectory, Princi
         try {
             await(fetching).asPgTdeGetsIt().close();
         } catch (TidemarkException failure) {
-            String key = checked + ": a restore to " + used.truncatedTo(ChronoUnit.SECONDS) + " needs principal key \""
-                    + use.key() + "\" of " + use.provider();
+            String key = checked + ": a restore to " + HostTime.seconds(used) + " needs principal key \"" + use.key()
+                    + "\" of " + use.provider();
             if (failure instanceof KeysFailed why && GONE.contains(why.reason())) {
                 report.warn(
                         key + ", which is gone: " + failure.getMessage(),

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.daemon.metrics;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.base.config.Requirement;
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.base.event.Plural;
 import io.tidemark.pipeline.base.failure.HintedMessage;
 import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
@@ -11,7 +12,6 @@ import io.tidemark.pipeline.repository.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.repository.catalog.rehearsal.Rehearsal;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -186,7 +186,7 @@ final class ClusterDetails {
     }
 
     static String at(@Nullable Instant time) {
-        return time == null ? "?" : time.truncatedTo(ChronoUnit.SECONDS).toString();
+        return time == null ? "?" : HostTime.seconds(time);
     }
 
     private String ago(Instant time) {

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.daemon.metrics;
 
 import io.tidemark.pipeline.base.config.Concern;
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.check.health.Health;
 import io.tidemark.pipeline.check.health.Observation;
 import io.tidemark.pipeline.check.health.Observation.Reported;
@@ -83,7 +84,7 @@ final class ServiceObservation {
         Duration left = Duration.between(now, expiry.until());
         String text = "the " + expiry.what() + " of " + expiry.name()
                 + (left.isNegative() ? " has expired at " : " expires in " + WaitingWal.time(left) + ", at ")
-                + expiry.until();
+                + HostTime.exact(expiry.until());
         return new Reported(
                 Concern.CERTIFICATE_EXPIRES,
                 expiry.name() + "/" + expiry.what(),

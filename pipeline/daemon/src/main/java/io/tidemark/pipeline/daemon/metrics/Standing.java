@@ -9,7 +9,6 @@ import io.tidemark.pipeline.check.health.Observation;
 import io.tidemark.pipeline.check.health.RecoveryTime;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.daemon.StatusReport;
-import io.tidemark.pipeline.daemon.metrics.WatchedCluster.Place;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
 import io.tidemark.pipeline.repository.catalog.production.Outlook;
 import io.tidemark.pipeline.repository.catalog.production.Production;

@@ -75,7 +75,7 @@ final class StatusPage {
                     .map(level -> Protection.count(all, level) + " " + level)
                     .collect(Collectors.joining(", ", "", ". ")));
         }
-        out.text("Updated on " + PageTime.inWords(now) + " UTC.").close().close();
+        out.text("Updated on " + PageTime.inWords(now) + ".").close().close();
     }
 
     private void cluster(Markup out, Protection one) {

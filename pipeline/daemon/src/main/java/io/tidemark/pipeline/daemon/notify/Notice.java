@@ -2,11 +2,11 @@ package io.tidemark.pipeline.daemon.notify;
 
 import static java.util.Objects.requireNonNull;
 
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
 import io.tidemark.pipeline.runtime.report.Printable;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
@@ -58,7 +58,7 @@ record Notice(State state, String host, Problem problem) {
         String detail = problem.detail().length() > MOST_DETAIL
                 ? problem.detail().substring(0, MOST_DETAIL) + "..."
                 : problem.detail();
-        String since = "It began at " + problem.since().truncatedTo(ChronoUnit.SECONDS);
+        String since = "It began at " + HostTime.seconds(problem.since());
         String body = switch (state) {
             case PROBLEM, TEST -> detail;
             case REMINDER -> since + ".\n" + detail;

@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.maintenance.expire;
 
-import java.util.function.Consumer;
 import static io.tidemark.pipeline.base.control.Await.await;
 import static io.tidemark.sinks.SideBySide.sideBySide;
 import static java.util.Objects.requireNonNull;
@@ -29,6 +28,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 
@@ -54,7 +54,7 @@ final class Expiry {
     private final Instant now;
     private final Map<BackupLabel, Outcome> outcomes = new LinkedHashMap<>();
     private long deletedSegments;
-private Consumer<RootInfo> beforeMarks = info -> {};
+    private Consumer<RootInfo> beforeMarks = info -> {};
 
     /** For one run. */
     Expiry(
@@ -72,12 +72,12 @@ private Consumer<RootInfo> beforeMarks = info -> {};
     }
 
     /** Lets a step run while the backups that expire now still count. A full store has no space for it until the first ones are removed. */
-Expiry beforeMarks(Consumer<RootInfo> step) {
-beforeMarks = step;
-return this;
-}
+    Expiry beforeMarks(Consumer<RootInfo> step) {
+        beforeMarks = step;
+        return this;
+    }
 
-/** Whether a run has something to do even without rules: there is an extra backup, or a person has expired one by its label. */
+    /** Whether a run has something to do even without rules: there is an extra backup, or a person has expired one by its label. */
     static boolean isAskedFor(RootInfo info) {
         return CompleteBackup.all(info).stream().anyMatch(one -> one.isExpiredByLabel() || one.isExtra());
     }
@@ -116,9 +116,9 @@ return this;
             sweeps.values().forEach(sweep -> sweep.giveUpInterrupted(writer, clock.cautious()));
         }
         if (!isDryRun() && most != FEW && expiresNow(plan)) {
-beforeMarks.accept(info);
-}
-Map<BackupLabel, Tombstone> marks = mark(plan, most);
+            beforeMarks.accept(info);
+        }
+        Map<BackupLabel, Tombstone> marks = mark(plan, most);
         // Each run puts its marks before it looks for those of others. So of two runs, at least one sees the other.
         boolean isAlone = isDryRun() || areUnmarked(plan.reliedOn());
         marks.forEach((label, tombstone) -> {
@@ -168,11 +168,13 @@ Map<BackupLabel, Tombstone> marks = mark(plan, most);
     }
 
     private static boolean expiresNow(ExpiryPlan plan) {
-return plan.verdicts().stream().filter(verdict -> !verdict.kept()).map(verdict -> plan.backup(verdict.backup().label()))
-.anyMatch(one -> !one.isExtra() && one.backup().expiring() == null);
-}
+        return plan.verdicts().stream()
+                .filter(verdict -> !verdict.kept())
+                .map(verdict -> plan.backup(verdict.backup().label()))
+                .anyMatch(one -> !one.isExtra() && one.backup().expiring() == null);
+    }
 
-private boolean areUnmarked(List<CompleteBackup> backups) {
+    private boolean areUnmarked(List<CompleteBackup> backups) {
         return await(Flux.fromIterable(backups)
                 .transform(sideBySide(
                         one -> RemovalMarks.of(

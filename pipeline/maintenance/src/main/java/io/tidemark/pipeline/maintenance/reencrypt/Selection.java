@@ -66,7 +66,8 @@ final class Selection {
                         HOLD_CHANGE,
                         TIMELINE_MARK,
                         EXPIRED_WAL,
-                        REHEARSAL, JOURNAL,
+                        REHEARSAL,
+                        JOURNAL,
                         VERIFIED -> RECORD;
                 case MARKER, GENERATION, PACK, MANIFEST, DAMAGE, INDEX, CLAIM -> NOT_AS_IT_IS;
             };

@@ -4,6 +4,7 @@ import static io.tidemark.pipeline.base.control.Await.await;
 import static io.tidemark.pipeline.base.control.Await.awaitOptional;
 import static io.tidemark.sinks.InTurn.inTurn;
 
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.maintenance.change.Deletion;
 import io.tidemark.pipeline.maintenance.change.MarkWriter;
 import io.tidemark.pipeline.maintenance.change.Remarks;
@@ -141,7 +142,7 @@ public final class Repair {
                 return "none of its intents can be decrypted, so it may still be running";
             }
             if (intent.deadline().isAfter(now)) {
-                return "it may be running until " + intent.deadline();
+                return "it may be running until " + HostTime.exact(intent.deadline());
             }
             if (deletion.mode().isDryRun()) {
                 return null;

@@ -5,6 +5,7 @@ import static io.tidemark.pipeline.base.control.Await.await;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.repository.catalog.Repository;
 import io.tidemark.pipeline.repository.catalog.damage.KnownDamage;
 import io.tidemark.pipeline.repository.catalog.expiry.RemovalMarks;
@@ -17,7 +18,6 @@ import io.tidemark.pipeline.repository.catalog.recovery.RecoveryModel;
 import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
 import io.tidemark.pipeline.repository.catalog.timeline.TimelinePath;
 import io.tidemark.pipeline.repository.catalog.view.WalView;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -120,8 +120,8 @@ public record RepositoryLoss(Kind kind, String what) {
                             one -> !one.from().isAfter(own.from()) && !one.to().isBefore(own.from()))) {
                 losses.add(new RepositoryLoss(
                         ofBackup(backup.label(), others),
-                        "the moments from " + backup.stop().time().truncatedTo(ChronoUnit.SECONDS) + " on (backup "
-                                + backup.label() + ")"));
+                        "the moments from " + HostTime.seconds(backup.stop().time()) + " on (backup " + backup.label()
+                                + ")"));
             }
             kept.stream()
                     .map(Moments::to)

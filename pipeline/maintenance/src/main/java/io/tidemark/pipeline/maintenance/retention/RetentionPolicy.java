@@ -3,6 +3,7 @@ package io.tidemark.pipeline.maintenance.retention;
 import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.config.RepositorySettings;
 import io.tidemark.pipeline.base.config.RetentionRules;
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.needs.DatedBackup;
 import io.tidemark.pipeline.repository.catalog.needs.KnownTimeline;
@@ -12,7 +13,6 @@ import io.tidemark.pipeline.repository.catalog.needs.WindowNeeds;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -284,6 +284,6 @@ public final class RetentionPolicy {
     }
 
     private static String words(Instant time) {
-        return time.truncatedTo(ChronoUnit.SECONDS).toString();
+        return HostTime.seconds(time);
     }
 }

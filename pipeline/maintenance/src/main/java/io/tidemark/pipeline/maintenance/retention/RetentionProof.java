@@ -2,6 +2,7 @@ package io.tidemark.pipeline.maintenance.retention;
 
 import static java.util.Objects.requireNonNull;
 
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
@@ -13,7 +14,6 @@ import io.tidemark.pipeline.repository.catalog.needs.WindowNeeds;
 import io.tidemark.pipeline.repository.catalog.recovery.RecoveryModel;
 import io.tidemark.pipeline.repository.catalog.timeline.TimelinePath;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -110,7 +110,7 @@ public final class RetentionProof {
                 decision = decision.keeping(
                         needed,
                         "no other kept backup reaches the moments after "
-                                + start.stopped().truncatedTo(ChronoUnit.SECONDS)
+                                + HostTime.seconds(start.stopped())
                                 + ", because something before them is missing or damaged",
                         wal(needed, List.of(base.timeline())));
             }

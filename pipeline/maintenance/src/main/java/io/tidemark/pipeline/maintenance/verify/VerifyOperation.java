@@ -1,7 +1,5 @@
 package io.tidemark.pipeline.maintenance.verify;
 
-import io.tidemark.pipeline.repository.catalog.journal.JournalEntry;
-import io.tidemark.pipeline.maintenance.change.Journaling;
 import static io.tidemark.pipeline.base.control.Await.await;
 import static io.tidemark.pipeline.base.control.Await.awaitList;
 
@@ -16,11 +14,13 @@ import io.tidemark.pipeline.base.failure.StoreFailed;
 import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.base.host.TemporaryDirectory;
+import io.tidemark.pipeline.maintenance.change.Journaling;
 import io.tidemark.pipeline.maintenance.copy.Copy;
 import io.tidemark.pipeline.maintenance.copy.Share;
 import io.tidemark.pipeline.repository.catalog.Repository;
 import io.tidemark.pipeline.repository.catalog.Systems;
 import io.tidemark.pipeline.repository.catalog.damage.KnownDamage;
+import io.tidemark.pipeline.repository.catalog.journal.JournalEntry;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.runtime.Site;
@@ -159,16 +159,28 @@ public record VerifyOperation(Site site, ClusterSettings cluster) {
 
     /** A run that has read nothing and found nothing is no evidence. Nor is one whose identity may only read. */
     private void record(Repository repository, Verified verified) {
-        long objects = verified.systems().stream().mapToLong(VerifyReport::objects).sum();
+        long objects =
+                verified.systems().stream().mapToLong(VerifyReport::objects).sum();
         long left = verified.systems().stream().mapToLong(VerifyReport::left).sum();
         RuntimeException fault = fault(List.of(verified));
         if ((objects > 0 || fault != null) && verified.systems().stream().allMatch(one -> one.notRecorded() == null)) {
-            new Journaling(site, cluster).add(repository, () -> List.of(JournalEntry.of(
-                    JournalEntry.Kind.VERIFICATION,
-                    site.clock().instant(),
-                    verified.systems().stream().anyMatch(VerifyReport::isQuick) ? "verify --quick" : "verify",
-                    objects + " objects read" + (left == 0 ? "" : ", " + left + " left for the next run"),
-                    fault == null ? null : String.valueOf(fault.getMessage()).lines().findFirst().orElse(""))));
+            new Journaling(site, cluster)
+                    .add(
+                            repository,
+                            () -> List.of(JournalEntry.of(
+                                    JournalEntry.Kind.VERIFICATION,
+                                    site.clock().instant(),
+                                    verified.systems().stream().anyMatch(VerifyReport::isQuick)
+                                            ? "verify --quick"
+                                            : "verify",
+                                    objects + " objects read"
+                                            + (left == 0 ? "" : ", " + left + " left for the next run"),
+                                    fault == null
+                                            ? null
+                                            : String.valueOf(fault.getMessage())
+                                                    .lines()
+                                                    .findFirst()
+                                                    .orElse(""))));
         }
     }
 

@@ -5,6 +5,7 @@ import static io.tidemark.pipeline.base.control.Await.awaitDone;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.check.probe.Verdict;
@@ -162,7 +163,7 @@ final class ClusterStatus {
     }
 
     private static String seconds(@Nullable Instant time) {
-        return Objects.requireNonNull(time).truncatedTo(ChronoUnit.SECONDS).toString();
+        return HostTime.seconds(Objects.requireNonNull(time));
     }
 
     /** Sets a condition in its place, or removes it. */

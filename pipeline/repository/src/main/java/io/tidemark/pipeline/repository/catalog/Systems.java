@@ -16,7 +16,7 @@ import io.tidemark.sinks.StoredObject;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.time.ZoneOffset;
+import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
@@ -155,7 +155,8 @@ public final class Systems {
                 .flatMap(facts -> Mono.justOrEmpty(facts.text("written").map(written -> {
                     long postgres = facts.whole("postgres").orElse(0);
                     return system + " (" + (postgres == 0 ? "" : "PostgreSQL " + postgres + ", ") + "WAL since "
-                            + TargetTime.print(UtcTime.parse(written).truncatedTo(ChronoUnit.SECONDS), ZoneOffset.UTC)
+                            + TargetTime.print(
+                                    UtcTime.parse(written).truncatedTo(ChronoUnit.SECONDS), ZoneId.systemDefault())
                             + ")";
                 })));
     }

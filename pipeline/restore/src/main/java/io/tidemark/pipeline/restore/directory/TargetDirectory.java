@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.restore.directory;
 
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.base.failure.SystemWords;
 import io.tidemark.pipeline.base.failure.TidemarkException;
@@ -189,7 +190,7 @@ public final class TargetDirectory {
         if (!found.directory().equals(ours.directory())) {
             throw new RefusedForSafety(
                     "'" + directory + "' belongs to an unfinished restore to '" + found.directory() + "', begun "
-                            + found.started(),
+                            + HostTime.exact(found.started()),
                     "finish that one first, or empty the directory");
         }
     }

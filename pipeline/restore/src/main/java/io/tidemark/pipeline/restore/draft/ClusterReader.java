@@ -8,6 +8,7 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.base.failure.FailureKind;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.base.failure.TidemarkException;
@@ -187,8 +188,8 @@ final class ClusterReader {
     private void noteExpired(Restorable system, BackupLabel label) {
         Tombstone tombstone = tombstone(system, label);
         if (tombstone != null) {
-            note("backup " + label + " has expired and is deleted from " + tombstone.until() + " on: keep it with "
-                    + ShownCommand.of("expire", "--undo", label));
+            note("backup " + label + " has expired and is deleted from " + HostTime.exact(tombstone.until())
+                    + " on: keep it with " + ShownCommand.of("expire", "--undo", label));
         }
     }
 

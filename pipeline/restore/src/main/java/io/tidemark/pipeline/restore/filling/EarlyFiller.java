@@ -21,7 +21,7 @@ public final class EarlyFiller implements AutoCloseable {
 
     /** The working directory is that of the filling. The first argument is this process. */
     private static final String WAIT =
-            "while [ -e early-filler ] && [ -e ../recovery.signal ] && [ -d \"/proc/$0\" ]; do sleep 0.1; done; rm -f early-filler; exec \"$@\"";
+            "while [ -e early-filler ] && [ -e ../recovery.signal ] && [ -d \"/proc/$0\" ]; do sleep 0.1; done; exec \"$@\"";
 
     private static final Duration FOR_THE_NEXT = Duration.ofSeconds(15);
 
@@ -50,7 +50,7 @@ public final class EarlyFiller implements AutoCloseable {
                 .onErrorComplete()
                 .doFinally(signal -> {
                     letTheNextStart();
-                    ended.tryEmitEmpty();
+                    var unused = ended.tryEmitEmpty();
                 })
                 .subscribe());
     }

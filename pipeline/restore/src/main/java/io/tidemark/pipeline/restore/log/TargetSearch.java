@@ -16,7 +16,7 @@ import io.tidemark.pipeline.repository.catalog.log.LogQuestion;
 import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
 import io.tidemark.pipeline.repository.catalog.text.TargetTime;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
-import java.time.ZoneOffset;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -211,7 +211,7 @@ public final class TargetSearch {
                 .take(MOST_TOLD)
                 .map(point -> "--name " + ShellWord.of(point.name()) + " (" + TargetTime.setting(point.time()) + ")"));
         return new RefusedForSafety(
-                target.describe(ZoneOffset.UTC) + " is not in the archived WAL from " + first() + " to " + end,
+                target.describe(ZoneId.systemDefault()) + " is not in the archived WAL from " + first() + " to " + end,
                 others.isEmpty()
                         ? "there is no restore point at all: give a --time, or restore all archived WAL: --latest"
                         : "the last ones are: " + String.join(", ", others));

@@ -186,11 +186,10 @@ final class TimeReaderTest {
     }
 
     @Test
-    void print_showsUtcAndLocalTime() {
+    void print_showsTheLocalTimeWithItsOffset() {
         Instant time = Instant.parse("2026-11-22T14:00:00.000005Z");
 
-        assertThat(TargetTime.print(time, ZoneId.of("Europe/Paris")))
-                .isEqualTo("2026-11-22 14:00:00.000005Z (2026-11-22 15:00:00.000005+01:00 here)");
+        assertThat(TargetTime.print(time, ZoneId.of("Europe/Paris"))).isEqualTo("2026-11-22 15:00:00.000005+01:00");
         assertThat(TargetTime.print(time, ZoneId.of("UTC"))).isEqualTo("2026-11-22 14:00:00.000005Z");
     }
 
@@ -199,6 +198,8 @@ final class TimeReaderTest {
         Instant time = Instant.parse("2026-11-22T14:00:00.25Z");
 
         assertThat(read(TargetTime.setting(time))).isEqualTo(time);
+        assertThat(read("2026-11-22 14:00:00.25Z (2026-11-22 15:00:00.25+01:00 here)"))
+                .isEqualTo(time);
         assertThat(read(TargetTime.print(time, ZoneId.of("Europe/Paris")))).isEqualTo(time);
     }
 }

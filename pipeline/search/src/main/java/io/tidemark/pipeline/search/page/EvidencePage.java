@@ -1,40 +1,49 @@
 package io.tidemark.pipeline.search.page;
 
-import io.tidemark.pipeline.search.timeline.Evidence;
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.repository.catalog.journal.JournalEntry;
+import io.tidemark.pipeline.search.timeline.Evidence;
 import java.util.List;
 import java.util.stream.Collectors;
-import java.time.ZoneId;
+
 /** Writes the {@link Evidence} as a page that prints well. */
 public final class EvidencePage {
 
     private EvidencePage() {}
 
-    public static String file(List<Evidence> all, ZoneId zone) {
+    public static String file(List<Evidence> all) {
         String clusters = all.stream().map(Evidence::cluster).distinct().collect(Collectors.joining(", "));
-        return RecoveryPage.page("file evidence", "Backups of " + clusters, "Written by Tidemark.", out -> all.forEach(one -> write(out, one, zone)));
+        return RecoveryPage.page(
+                "file evidence",
+                "Backups of " + clusters,
+                "Written by Tidemark.",
+                out -> all.forEach(one -> write(out, one)));
     }
 
-    private static void write(Markup out, Evidence evidence, ZoneId zone) {
+    private static void write(Markup out, Evidence evidence) {
         out.open("section", "class", "repository").element("h1", "Backups of " + evidence.cluster());
         out.element(
                 "p",
-                "From " + Evidence.time(evidence.from(), zone) + " to " + Evidence.time(evidence.to(), zone) + ". Repository \""
-                        + evidence.repository() + "\", read at " + Evidence.time(evidence.at(), zone) + ".",
+                "From " + HostTime.spaced(evidence.from()) + " to " + HostTime.spaced(evidence.to())
+                        + ". Repository \"" + evidence.repository() + "\", read at "
+                        + HostTime.spaced(evidence.at()) + ".",
                 "class",
                 "soft");
         out.open("dl", "class", "facts");
-        evidence.sections().forEach(section -> out.open("div")
-                .element("dt", section.title())
-                .open("dd")
-                .element("strong", section.summary())
-                .close()
-                .close());
+        evidence.sections()
+                .forEach(section -> out.open("div")
+                        .element("dt", section.title())
+                        .open("dd")
+                        .element("strong", section.summary())
+                        .close()
+                        .close());
         out.close();
         list(out, "Where the keys are", evidence.keys());
         out.element("h2", "Tables that pg_tde does not encrypt").element("p", evidence.tables());
         list(out, "What this report cannot know", evidence.unknown());
-        evidence.sections().stream().filter(section -> !section.events().isEmpty()).forEach(section -> table(out, section, zone));
+        evidence.sections().stream()
+                .filter(section -> !section.events().isEmpty())
+                .forEach(section -> table(out, section));
         out.close();
     }
 
@@ -44,11 +53,16 @@ public final class EvidencePage {
         out.close();
     }
 
-    private static void table(Markup out, Evidence.Section section, ZoneId zone) {
+    private static void table(Markup out, Evidence.Section section) {
         out.element("h2", section.title()).open("table").open("thead").open("tr");
-        out.element("th", "Time").element("th", "What").element("th", "Result").close().close().open("tbody");
+        out.element("th", "Time")
+                .element("th", "What")
+                .element("th", "Result")
+                .close()
+                .close()
+                .open("tbody");
         for (JournalEntry event : section.events()) {
-            out.open("tr", "class", event.good() ? "" : "problem").element("td", Evidence.when(event, zone));
+            out.open("tr", "class", event.good() ? "" : "problem").element("td", Evidence.when(event));
             out.open("td").element("bdi", event.subject()).close();
             out.open("td").element("bdi", event.detail()).close().close();
         }

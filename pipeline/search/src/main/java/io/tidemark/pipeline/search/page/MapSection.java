@@ -50,7 +50,7 @@ final class MapSection {
                 .text("repository ")
                 .element("bdi", repository.repository());
         if (map != null) {
-            out.text(", read on " + PageTime.inWords(map.at()) + " UTC");
+            out.text(", read on " + PageTime.inWords(map.at()));
             if (served != null) {
                 PageTime.writeDistance(out.text(", "), map.at(), served);
             }

@@ -1,24 +1,24 @@
 package io.tidemark.pipeline.search.page;
 
+import io.tidemark.pipeline.base.event.HostTime;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneOffset;
+import java.time.LocalDate;
+import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
-import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 
-/** Formats times for the page, in UTC. */
+/** Formats times for the page, in the zone of this host. Only the short labels of a picture or a table have no offset. */
 public final class PageTime {
-    private static final DateTimeFormatter EXACT = form("yyyy-MM-dd HH:mm:ss");
 
     private PageTime() {}
 
-    private static DateTimeFormatter form(String pattern) {
-        return DateTimeFormatter.ofPattern(pattern, Locale.ENGLISH).withZone(ZoneOffset.UTC);
+    static DateTimeFormatter form(String pattern) {
+        return DateTimeFormatter.ofPattern(pattern, Locale.ENGLISH).withZone(ZoneId.systemDefault());
     }
 
     public static String exact(Instant moment) {
-        return EXACT.format(moment);
+        return HostTime.spaced(moment);
     }
 
     /** Returns the moment with as much precision as the picture can show. */
@@ -28,9 +28,14 @@ public final class PageTime {
         return form(shown.toDays() > 300 ? "d MMM yyyy" : pattern).format(moment);
     }
 
-    /** For example {@code 22 November 2026, 15:04}. */
+    /** For example {@code 22 November 2026, 15:04 UTC+01:00}. */
     public static String inWords(Instant moment) {
-        return form("d MMMM yyyy, HH:mm").format(moment);
+        return form("d MMMM yyyy, HH:mm").format(moment) + " " + zone(moment);
+    }
+
+    /** For example {@code UTC} or {@code UTC+01:00}. */
+    public static String zone(Instant moment) {
+        return ZoneId.ofOffset("UTC", HostTime.offset(moment)).getId();
     }
 
     /** For example {@code 22 Nov 15:04}. */
@@ -40,7 +45,8 @@ public final class PageTime {
 
     /** Returns the time of day if the moment is of today, and otherwise its day or month. */
     public static String dayOrTime(Instant moment, Instant now) {
-        boolean isToday = moment.truncatedTo(ChronoUnit.DAYS).equals(now.truncatedTo(ChronoUnit.DAYS));
+        boolean isToday = LocalDate.ofInstant(moment, ZoneId.systemDefault())
+                .equals(LocalDate.ofInstant(now, ZoneId.systemDefault()));
         return form(isToday ? "HH:mm" : Duration.between(moment, now).toDays() > 300 ? "MMM yyyy" : "d MMM")
                 .format(moment);
     }
@@ -60,7 +66,7 @@ public final class PageTime {
                 "time",
                 distance(moment, now),
                 "title",
-                exact(moment) + " UTC",
+                exact(moment),
                 "data-age",
                 Duration.between(moment, now).toMillis());
     }

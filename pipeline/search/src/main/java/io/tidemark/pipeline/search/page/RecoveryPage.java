@@ -19,9 +19,9 @@ public final class RecoveryPage {
     private static final String STYLE = own("page.css");
     private static final String SCRIPT = own("page.js");
 
-    private static final String FOOTER = "All times are UTC. Written by Tidemark.";
+    private static final String FOOTER = "Times are in the zone of the host that wrote this page. Written by Tidemark.";
 
-private RecoveryPage() {}
+    private RecoveryPage() {}
 
     /** Returns the page as a file to keep or to send. */
     public static String file(List<RepositoryMap> maps) {
@@ -29,7 +29,8 @@ private RecoveryPage() {}
                 ", ", maps.stream().map(RepositoryMap::cluster).distinct().toList());
         return page(
                 "file",
-                clusters.isEmpty() ? "Tidemark" : "Recovery of " + clusters, FOOTER,
+                clusters.isEmpty() ? "Tidemark" : "Recovery of " + clusters,
+                FOOTER,
                 out -> maps.forEach(map -> new MapSection(map, out, null).write()));
     }
 

@@ -1,16 +1,17 @@
 package io.tidemark.pipeline.search.page;
 
+import io.tidemark.pipeline.base.event.HostTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
 import java.time.Period;
+import java.time.ZoneId;
 import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 
-/** Converts moments to horizontal positions in a picture. Labels are in UTC. */
+/** Converts moments to horizontal positions in a picture. Labels are in the zone of this host. */
 record TimeScale(Instant from, Instant until, double left, double right) {
     private static final Duration SHORTEST = Duration.ofMinutes(1);
     private static final List<Duration> STEPS = List.of(
@@ -66,21 +67,28 @@ record TimeScale(Instant from, Instant until, double left, double right) {
         long seconds = step.toSeconds();
         String pattern = seconds >= 86_400 ? "d MMM" : seconds >= 60 ? "HH:mm" : "HH:mm:ss";
         List<Tick> ticks = new ArrayList<>();
-        for (long at = Math.floorDiv(from.getEpochSecond(), seconds) * seconds + seconds;
-                at < until.getEpochSecond();
-                at += seconds) {
-            ticks.add(tick(Instant.ofEpochSecond(at), at % 86_400 == 0 ? "d MMM" : pattern));
+        // The steps are those of the host's clock, so that a day begins at its midnight.
+        long begin = from.getEpochSecond() + HostTime.offset(from).getTotalSeconds();
+        for (long at = Math.floorDiv(begin, seconds) * seconds + seconds; ; at += seconds) {
+            Instant moment = LocalDateTime.ofEpochSecond(at, 0, ZoneOffset.UTC)
+                    .atZone(ZoneId.systemDefault())
+                    .toInstant();
+            if (!moment.isBefore(until)) {
+                return ticks;
+            }
+            if (moment.isAfter(from)) {
+                ticks.add(tick(moment, at % 86_400 == 0 ? "d MMM" : pattern));
+            }
         }
-        return ticks;
     }
 
     private List<Tick> monthTicks(int months) {
-        LocalDate begin = from.atOffset(ZoneOffset.UTC).toLocalDate();
+        LocalDate begin = LocalDate.ofInstant(from, ZoneId.systemDefault());
         int month = months < 12 ? (begin.getMonthValue() - 1) / months * months + 1 : 1;
         int year = months < 12 ? begin.getYear() : begin.getYear() / (months / 12) * (months / 12);
         List<Tick> ticks = new ArrayList<>();
         for (LocalDate at = LocalDate.of(year, month, 1); ; at = at.plus(Period.ofMonths(months))) {
-            Instant moment = at.atStartOfDay().toInstant(ZoneOffset.UTC);
+            Instant moment = at.atStartOfDay(ZoneId.systemDefault()).toInstant();
             if (!moment.isBefore(until)) {
                 return ticks;
             }
@@ -91,10 +99,6 @@ record TimeScale(Instant from, Instant until, double left, double right) {
     }
 
     private Tick tick(Instant moment, String pattern) {
-        return new Tick(
-                x(moment),
-                DateTimeFormatter.ofPattern(pattern, Locale.ENGLISH)
-                        .withZone(ZoneOffset.UTC)
-                        .format(moment));
+        return new Tick(x(moment), PageTime.form(pattern).format(moment));
     }
 }

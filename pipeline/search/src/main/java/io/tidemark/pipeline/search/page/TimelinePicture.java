@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.search.page;
 
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.search.page.MarkRow.Mark;
 import io.tidemark.pipeline.search.page.MarkRow.Placed;
 import io.tidemark.pipeline.search.page.MarkRow.Side;
@@ -283,6 +284,10 @@ final class TimelinePicture {
                         stretch.from().toEpochMilli(),
                         "data-until",
                         stretch.until().toEpochMilli(),
+                        "data-offset",
+                        HostTime.offset(stretch.until()).getTotalSeconds(),
+                        "data-zone",
+                        HostTime.offset(stretch.until()).getId(),
                         "data-before",
                         stretch.before(),
                         "data-after",

@@ -1,12 +1,11 @@
 package io.tidemark.pipeline.search.timeline;
 
-import java.time.temporal.ChronoUnit;
-import io.tidemark.pipeline.repository.catalog.text.TargetTime;
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.repository.catalog.journal.JournalEntry;
-import java.util.List;
-import java.time.ZoneId;
-import org.jspecify.annotations.Nullable;
 import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
 /**
  * What one repository shows of a period, for an auditor.
  *
@@ -45,19 +44,21 @@ public record Evidence(
     }
 
     private Section section(String title, JournalEntry.Kind kind) {
-        List<JournalEntry> own = events.stream().filter(event -> event.kind() == kind).toList();
-        long bad = kind == JournalEntry.Kind.UNRESTORABLE ? 0 : own.stream().filter(event -> !event.good()).count();
-        return new Section(title, own.isEmpty() ? "none" : own.size() + (bad == 0 ? "" : ", of which " + bad + " failed"), own);
+        List<JournalEntry> own =
+                events.stream().filter(event -> event.kind() == kind).toList();
+        long bad = kind == JournalEntry.Kind.UNRESTORABLE
+                ? 0
+                : own.stream().filter(event -> !event.good()).count();
+        return new Section(
+                title, own.isEmpty() ? "none" : own.size() + (bad == 0 ? "" : ", of which " + bad + " failed"), own);
     }
 
     /** Returns the time of an event in whole seconds, each with its offset. */
-    public static String when(JournalEntry event, ZoneId zone) {
-        return time(event.at(), zone)
-                + (event.kind() != JournalEntry.Kind.UNRESTORABLE ? "" : " to " + (event.until() == null ? "now" : time(event.until(), zone)));
-    }
-
-    public static String time(Instant time, ZoneId zone) {
-        return TargetTime.in(time.truncatedTo(ChronoUnit.SECONDS), zone);
+    public static String when(JournalEntry event) {
+        return HostTime.spaced(event.at())
+                + (event.kind() != JournalEntry.Kind.UNRESTORABLE
+                        ? ""
+                        : " to " + (event.until() == null ? "now" : HostTime.spaced(event.until())));
     }
 
     /** Returns the sentence about the tables. */

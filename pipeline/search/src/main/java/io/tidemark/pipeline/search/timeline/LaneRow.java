@@ -6,7 +6,7 @@ import io.tidemark.pipeline.search.timeline.RecoveryMap.Gap;
 import io.tidemark.pipeline.search.timeline.RecoveryMap.Lane;
 import io.tidemark.pipeline.search.timeline.RestoreLines.Stretch;
 import java.time.Instant;
-import java.time.ZoneOffset;
+import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -28,7 +28,7 @@ public record LaneRow(Instant at, @Nullable Instant until, Kind kind, String bri
     private static final int MOST = 20;
 
     private static final DateTimeFormatter DAY =
-            DateTimeFormatter.ofPattern("yyyy-MM-dd", Locale.ROOT).withZone(ZoneOffset.UTC);
+            DateTimeFormatter.ofPattern("yyyy-MM-dd", Locale.ROOT).withZone(ZoneId.systemDefault());
 
     public enum Kind {
         RESTORABLE("can be restored"),

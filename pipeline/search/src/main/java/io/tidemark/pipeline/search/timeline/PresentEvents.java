@@ -1,22 +1,22 @@
 package io.tidemark.pipeline.search.timeline;
 
-import io.tidemark.pipeline.repository.catalog.journal.JournalEntry.Kind;
-import java.util.ArrayList;
-import io.tidemark.pipeline.search.keys.KeyAudit;
+import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.repository.catalog.Repository;
 import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
 import io.tidemark.pipeline.repository.catalog.journal.JournalEntry;
-import io.tidemark.pipeline.search.gaps.LostPeriod;
-import java.util.Optional;
-import io.tidemark.pipeline.search.keys.AuditedSystem;
-import java.util.List;
-import io.tidemark.crypto.postgres.TimelineId;
-import java.time.Instant;
+import io.tidemark.pipeline.repository.catalog.journal.JournalEntry.Kind;
 import io.tidemark.pipeline.repository.catalog.manifest.BackupKind;
-import org.jspecify.annotations.Nullable;
-import io.tidemark.pipeline.search.gaps.GapReport;
-import io.tidemark.pipeline.search.gaps.WalGap;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.search.gaps.GapReport;
+import io.tidemark.pipeline.search.gaps.LostPeriod;
+import io.tidemark.pipeline.search.gaps.WalGap;
+import io.tidemark.pipeline.search.keys.AuditedSystem;
+import io.tidemark.pipeline.search.keys.KeyAudit;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the events that a repository shows by itself, until an expiry deletes their traces. The methods block, and fail as the store does. */
 public record PresentEvents(Repository repository, List<Inventory> systems, List<AuditedSystem> keys) {
@@ -36,15 +36,22 @@ public record PresentEvents(Repository repository, List<Inventory> systems, List
                     .flatMap(report -> report.gaps().stream())
                     .forEach(gap -> lost(gap).ifPresent(all::add));
             for (LostPeriod period : LostPeriod.of(repository, system, system.damage())) {
-                if (all.stream().noneMatch(one -> one.kind() == Kind.UNRESTORABLE && one.at().equals(period.from()))) {
-                    all.add(unrestorable(period.from(), period.until(), period.timeline(), "a backup or its WAL is damaged"));
+                if (all.stream()
+                        .noneMatch(one ->
+                                one.kind() == Kind.UNRESTORABLE && one.at().equals(period.from()))) {
+                    all.add(unrestorable(
+                            period.from(), period.until(), period.timeline(), "a backup or its WAL is damaged"));
                 }
             }
         }
         keys.stream()
                 .flatMap(system -> KeyRotations.of(system.captures()).stream())
                 .forEach(one -> all.add(JournalEntry.of(
-                        Kind.PRINCIPAL_KEY, one.at(), one.key(), "at provider " + one.provider() + ", on node " + one.node(), null)));
+                        Kind.PRINCIPAL_KEY,
+                        one.at(),
+                        one.key(),
+                        "at provider " + one.provider() + ", on node " + one.node(),
+                        null)));
         return all;
     }
 
@@ -59,17 +66,23 @@ public record PresentEvents(Repository repository, List<Inventory> systems, List
                 Kind.BACKUP,
                 backup.stop().time(),
                 backup.label().value(),
-                backup.backup() + ", of node " + backup.node() + " on timeline " + backup.timeline().number(),
+                backup.backup() + ", of node " + backup.node() + " on timeline "
+                        + backup.timeline().number(),
                 problem);
     }
 
     private static Optional<JournalEntry> lost(WalGap gap) {
         return Optional.ofNullable(gap.lost())
                 .filter(any -> gap.why() == WalGap.Why.LOST)
-                .map(lost -> unrestorable(lost.from(), lost.to(), gap.first().timeline(), "WAL " + gap.first() + " " + gap.cause().words()));
+                .map(lost -> unrestorable(
+                        lost.from(),
+                        lost.to(),
+                        gap.first().timeline(),
+                        "WAL " + gap.first() + " " + gap.cause().words()));
     }
 
     private static JournalEntry unrestorable(Instant from, @Nullable Instant until, TimelineId timeline, String why) {
-        return new JournalEntry(Kind.UNRESTORABLE, from, until, "timeline " + timeline.number(), /* good= */ false, why, null, null);
+        return new JournalEntry(
+                Kind.UNRESTORABLE, from, until, "timeline " + timeline.number(), /* good= */ false, why, null, null);
     }
 }

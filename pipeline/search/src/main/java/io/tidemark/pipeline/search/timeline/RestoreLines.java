@@ -5,18 +5,16 @@ import io.tidemark.pipeline.base.hint.ClusterHints;
 import io.tidemark.pipeline.base.hint.ShownCommand;
 import io.tidemark.pipeline.base.host.ShellWord;
 import io.tidemark.pipeline.repository.catalog.production.SystemLife;
+import io.tidemark.pipeline.repository.catalog.text.TargetTime;
 import io.tidemark.pipeline.search.find.LogEvent;
 import io.tidemark.pipeline.search.timeline.RecoveryMap.Fork;
 import io.tidemark.pipeline.search.timeline.RecoveryMap.Lane;
 import io.tidemark.pipeline.search.timeline.RecoveryMap.RestorePoint;
 import io.tidemark.pipeline.search.timeline.RecoveryMap.Span;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
-import java.time.temporal.ChronoUnit;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeSet;
 
@@ -26,10 +24,6 @@ import java.util.TreeSet;
  * @param hints what makes a command act on the map's cluster
  */
 public record RestoreLines(ClusterHints hints, RecoveryMap map) {
-    private static final DateTimeFormatter TIME =
-            DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
-    private static final DateTimeFormatter FINE = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSSSSS", Locale.ROOT)
-            .withZone(ZoneOffset.UTC);
 
     /**
      * A period whose moments are all restored by the same command; only the time differs.
@@ -145,7 +139,6 @@ public record RestoreLines(ClusterHints hints, RecoveryMap map) {
 
     /** Returns the time in the form that the option {@code --time} accepts. */
     private static String time(Instant moment) {
-        Instant fine = moment.truncatedTo(ChronoUnit.MICROS);
-        return (fine.getNano() == 0 ? TIME : FINE).format(fine) + "Z";
+        return TargetTime.print(moment, ZoneId.systemDefault());
     }
 }

@@ -2,10 +2,10 @@
 // This script is part of an XML page, so it must not contain the two characters that begin markup there.
 (function () {
   var pad = function (number) { return String(number).padStart(2, "0"); };
-  var words = function (ms) {
-    var t = new Date(ms);
+  var words = function (ms, bar) {
+    var t = new Date(ms + 1000 * Number(bar.dataset.offset));
     return t.getUTCFullYear() + "-" + pad(t.getUTCMonth() + 1) + "-" + pad(t.getUTCDate())
-      + " " + pad(t.getUTCHours()) + ":" + pad(t.getUTCMinutes()) + ":" + pad(t.getUTCSeconds());
+      + " " + pad(t.getUTCHours()) + ":" + pad(t.getUTCMinutes()) + ":" + pad(t.getUTCSeconds()) + bar.dataset.zone;
   };
   // Rounds the moment to the time that one pixel stands for.
   var round = function (ms, pixel) {
@@ -15,9 +15,19 @@
   };
   var held = null;
 
+  // A browser may break a line after any hyphen. With each word in a box, it breaks a command between its words.
+  function write(code, command) {
+    code.textContent = "";
+    command.split(/( +)/).forEach(function (word) {
+      var box = document.createElement("span");
+      box.textContent = word;
+      code.append(word.trim() ? box : word);
+    });
+  }
+
   function show(figure, what, command) {
     figure.querySelector(".what").textContent = what;
-    figure.querySelector(".readout code").textContent = command;
+    write(figure.querySelector(".readout code"), command);
   }
 
   function point(event) {
@@ -38,8 +48,8 @@
       var last = moment >= until || part > 0.995;
       if (from > moment) moment = Math.ceil(from / 1000) * 1000;
       if (moment >= until) last = true;
-      show(figure, words(last ? until : moment) + " UTC, " + bar.dataset.what,
-        last ? bar.dataset.last : bar.dataset.before + words(moment) + "Z" + bar.dataset.after);
+      show(figure, words(last ? until : moment, bar) + ", " + bar.dataset.what,
+        last ? bar.dataset.last : bar.dataset.before + words(moment, bar) + bar.dataset.after);
       var x = bar.x.baseVal.value + part * bar.width.baseVal.value;
       cursor.setAttribute("x1", x);
       cursor.setAttribute("x2", x);
@@ -48,8 +58,9 @@
   }
   ["pointermove", "click"].forEach(function (type) { document.addEventListener(type, point); });
 
-  // The text is in the line below the picture. A tooltip in the picture would only hide other marks.
   function begin() {
+    document.querySelectorAll("code").forEach(function (code) { write(code, code.textContent); });
+    // The text is in the line below the picture. A tooltip in the picture would only hide other marks.
     document.querySelectorAll("svg title").forEach(function (title) { title.remove(); });
   }
   begin();

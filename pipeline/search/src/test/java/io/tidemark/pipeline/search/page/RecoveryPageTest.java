@@ -56,7 +56,7 @@ final class RecoveryPageTest {
 
         assertThat(texts(page, "h1")).containsExactly("shop");
         assertThat(texts(page, "h2")).containsExactly("Timeline 3", "Timeline 2", "Timeline 1");
-        assertThat(texts(page, "strong")).contains("8 November 2026, 02:15", "13 seconds ago", "15 hours ago");
+        assertThat(texts(page, "strong")).contains("8 November 2026, 02:15 UTC", "13 seconds ago", "15 hours ago");
         assertThat(texts(page, "text"))
                 .contains("now", "WAL is missing", "full", "before-release-4.2", "key rotation", "last commit")
                 .contains("Timeline 2promoted 12 Nov 14:33");

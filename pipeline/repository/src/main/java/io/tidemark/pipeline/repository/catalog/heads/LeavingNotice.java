@@ -3,6 +3,7 @@ package io.tidemark.pipeline.repository.catalog.heads;
 import static io.tidemark.pipeline.base.control.Await.awaitDone;
 import static io.tidemark.pipeline.base.control.Await.awaitList;
 
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.repository.catalog.Repository;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.repository.catalog.sealed.SealedObjects;
@@ -16,7 +17,6 @@ import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.StoredObject;
 import java.nio.ByteBuffer;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import reactor.core.publisher.Mono;
 
@@ -59,7 +59,7 @@ public record LeavingNotice(Instant time, List<String> places, String note) {
     }
 
     private String sentence(Repository repository) {
-        return "the cluster has left " + repository + " at " + time.truncatedTo(ChronoUnit.SECONDS)
+        return "the cluster has left " + repository + " at " + HostTime.seconds(time)
                 + (places.isEmpty() ? "" : ", and later data is in " + String.join(" and ", places))
                 + (note.isEmpty() ? "" : ": " + note);
     }

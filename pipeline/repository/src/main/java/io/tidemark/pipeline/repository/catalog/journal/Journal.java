@@ -1,24 +1,26 @@
 package io.tidemark.pipeline.repository.catalog.journal;
 
-import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.pipeline.base.control.Await.awaitDone;
 import static io.tidemark.pipeline.base.control.Await.awaitList;
+import static io.tidemark.sinks.InTurn.inTurn;
 import static io.tidemark.sinks.SideBySide.sideBySide;
 import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
-import static io.tidemark.pipeline.base.control.Await.awaitDone;
-import java.time.Duration;
-import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
-import reactor.core.publisher.Flux;
-import io.tidemark.pipeline.repository.catalog.sealed.SmallDocuments;
-import java.util.Collections;
-import io.tidemark.pipeline.repository.catalog.sealed.SealedObjects;
-import java.util.HashSet;
+
 import io.tidemark.pipeline.repository.catalog.layout.JournalName;
-import io.tidemark.sinks.AccessRefused;
-import java.util.List;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.repository.catalog.sealed.SealedObjects;
+import io.tidemark.pipeline.repository.catalog.sealed.SmallDocuments;
+import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
+import io.tidemark.sinks.AccessRefused;
+import java.time.Duration;
 import java.time.Instant;
-import reactor.core.publisher.Mono;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
 /**
  * Keeps a small record of each event for 400 days, whatever the retention is. What a repository shows by itself, such as a backup, gets its
  * entry only before it is deleted. No restore and no report of the present state reads the journal. The methods wait, and fail as the store does.
@@ -42,12 +44,18 @@ public record Journal(SealedObjects objects) {
         awaitDone(Flux.fromIterable(entries)
                 .filter(entry -> entry.isIn(now.minus(KEPT), Instant.MAX) && known.add(entry.name()))
                 .transform(sideBySide(
-                        entry -> SmallDocuments.put(objects, entry.name().objectName(), "journal", entry.content(), now), AT_ONCE)));
+                        entry ->
+                                SmallDocuments.put(objects, entry.name().objectName(), "journal", entry.content(), now),
+                        AT_ONCE)));
         if (stored.size() > NEWEST) {
-            Instant oldest = Collections.min(List.of(now, stored.get(stored.size() - NEWEST).time())).minus(KEPT);
+            Instant oldest = Collections.min(
+                            List.of(now, stored.get(stored.size() - NEWEST).time()))
+                    .minus(KEPT);
             awaitDone(Flux.fromIterable(stored)
                     .takeWhile(name -> name.time().isBefore(oldest))
-                    .filterWhen(name -> entry(name).map(entry -> !entry.isIn(oldest, Instant.MAX)).defaultIfEmpty(true))
+                    .filterWhen(name -> entry(name)
+                            .map(entry -> !entry.isIn(oldest, Instant.MAX))
+                            .defaultIfEmpty(true))
                     .transform(inTurn(name -> objects.store().delete(name.objectName())))
                     .onErrorComplete(AccessRefused.class));
         }
@@ -56,7 +64,8 @@ public record Journal(SealedObjects objects) {
     /** Returns all entries, the oldest first. */
     public Read read() {
         List<JournalName> names = names();
-        List<JournalEntry> entries = awaitList(Flux.fromIterable(names).transform(sideBySideInOrder(this::entry, AT_ONCE, 1)));
+        List<JournalEntry> entries =
+                awaitList(Flux.fromIterable(names).transform(sideBySideInOrder(this::entry, AT_ONCE, 1)));
         return new Read(entries, names.size() - entries.size());
     }
 

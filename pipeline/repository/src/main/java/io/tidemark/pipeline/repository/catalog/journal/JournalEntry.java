@@ -1,15 +1,16 @@
 package io.tidemark.pipeline.repository.catalog.journal;
 
 import static java.util.Objects.requireNonNullElse;
+
+import io.tidemark.pipeline.repository.catalog.layout.JournalName;
+import io.tidemark.pipeline.repository.catalog.text.JsonFields;
 import io.tidemark.pipeline.repository.catalog.text.JsonLines;
 import io.tidemark.pipeline.repository.catalog.text.UtcTime;
-import io.tidemark.pipeline.repository.catalog.layout.JournalName;
-import java.util.Locale;
 import java.nio.ByteBuffer;
-import io.tidemark.pipeline.repository.json.Json;
-import io.tidemark.pipeline.repository.catalog.text.JsonFields;
 import java.time.Instant;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
+
 /**
  * One event, as a repository keeps it and as {@code --json} prints it.
  *
@@ -23,12 +24,12 @@ import org.jspecify.annotations.Nullable;
 public record JournalEntry(
         Kind kind,
         Instant at,
-        @Json.IfPresent @Nullable Instant until,
+        @Nullable Instant until,
         String subject,
         boolean good,
         String detail,
-        @Json.IfPresent @Nullable Long rtoMillis,
-        @Json.IfPresent @Nullable Long rpoMillis) {
+        @Nullable Long rtoMillis,
+        @Nullable Long rpoMillis) {
 
     private static final int FORMAT = 1;
 
@@ -49,7 +50,14 @@ public record JournalEntry(
     /** @param problem null if nothing was wrong */
     public static JournalEntry of(Kind kind, Instant at, String subject, String detail, @Nullable String problem) {
         return new JournalEntry(
-                kind, at, null, subject, problem == null, problem == null ? detail : detail + "; " + problem, null, null);
+                kind,
+                at,
+                null,
+                subject,
+                problem == null,
+                problem == null ? detail : detail + "; " + problem,
+                null,
+                null);
     }
 
     public JournalName name() {
@@ -67,7 +75,12 @@ public record JournalEntry(
             out.name("format").value(FORMAT).name("kind").value(kind.toString());
             out.name("at").value(UtcTime.format(at)).name("until").value(until == null ? null : UtcTime.format(until));
             out.name("subject").value(subject).name("result").value(good ? "good" : "bad");
-            out.name("detail").value(detail).name("rtoMillis").value(rtoMillis).name("rpoMillis").value(rpoMillis);
+            out.name("detail")
+                    .value(detail)
+                    .name("rtoMillis")
+                    .value(rtoMillis)
+                    .name("rpoMillis")
+                    .value(rpoMillis);
         });
     }
 

@@ -74,7 +74,7 @@ public sealed interface CatalogName {
         TIMELINE_MARK,
         EXPIRED_WAL,
         REHEARSAL,
-JOURNAL,
+        JOURNAL,
         DAMAGE,
         VERIFIED,
         PUBLISHED,

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.repository.catalog.layout;
 
 import io.tidemark.sinks.ObjectName;
 import java.time.Instant;
+
 /**
  * The name of one entry of the journal. It is below the rehearsals, because the policies of buckets let backups and expiry write and delete there.
  *

@@ -4,7 +4,7 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.text.TargetTime;
 import java.time.Instant;
-import java.time.ZoneOffset;
+import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.Comparator;
@@ -94,6 +94,6 @@ public record SystemLife(
     }
 
     private static String second(Instant time) {
-        return TargetTime.print(time.truncatedTo(ChronoUnit.SECONDS), ZoneOffset.UTC);
+        return TargetTime.print(time.truncatedTo(ChronoUnit.SECONDS), ZoneId.systemDefault());
     }
 }

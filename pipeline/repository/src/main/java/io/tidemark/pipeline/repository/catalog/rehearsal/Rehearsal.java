@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.repository.catalog.rehearsal;
 
-import io.tidemark.pipeline.repository.catalog.journal.JournalEntry;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.tidemark.pipeline.base.hint.Message;
+import io.tidemark.pipeline.repository.catalog.journal.JournalEntry;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.text.JsonFields;

@@ -1,12 +1,12 @@
 package io.tidemark.pipeline.repository.catalog.rehearsal;
 
-import io.tidemark.pipeline.repository.catalog.journal.Journal;
-import io.tidemark.pipeline.repository.catalog.journal.JournalEntry;
 import static io.tidemark.pipeline.base.control.Await.awaitDone;
 import static io.tidemark.pipeline.base.control.Await.awaitList;
 import static io.tidemark.pipeline.base.control.Await.awaitOptional;
 
 import io.tidemark.pipeline.repository.catalog.Repository;
+import io.tidemark.pipeline.repository.catalog.journal.Journal;
+import io.tidemark.pipeline.repository.catalog.journal.JournalEntry;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.repository.catalog.layout.RehearsalName;
 import io.tidemark.pipeline.repository.catalog.sealed.SealedObjects;
@@ -89,7 +89,10 @@ public record Rehearsals(@Nullable Rehearsal last, @Nullable Rehearsal lastPasse
     }
 
     private static List<JournalEntry> entries(SealedObjects objects, List<RehearsalName> names) {
-        return names.stream().flatMap(name -> read(objects, name).stream()).map(Rehearsal::entry).toList();
+        return names.stream()
+                .flatMap(name -> read(objects, name).stream())
+                .map(Rehearsal::entry)
+                .toList();
     }
 
     /** Moves the records that are not kept into the {@link Journal}. Fails with the errors of the store. */
@@ -103,7 +106,9 @@ public record Rehearsals(@Nullable Rehearsal last, @Nullable Rehearsal lastPasse
                         .filter(Rehearsal::passed)
                         .isPresent())
                 .findFirst();
-        List<RehearsalName> old = all.subList(KEPT, all.size()).stream().filter(name -> !passed.equals(Optional.of(name))).toList();
+        List<RehearsalName> old = all.subList(KEPT, all.size()).stream()
+                .filter(name -> !passed.equals(Optional.of(name)))
+                .toList();
         if (!old.isEmpty()) {
             new Journal(repository.objects()).add(entries(repository.objects(), old), now);
             old.forEach(name -> awaitDone(repository.store().delete(name.objectName())));

@@ -13,15 +13,14 @@ public final class TargetTime {
 
     private TargetTime() {}
 
-    /** Prints the time in UTC, and also in the zone of this host if that differs. */
+    /** Prints the time in a zone, with {@code Z} for UTC. */
     public static String print(Instant time, ZoneId here) {
-        String utc = local(time, ZoneOffset.UTC) + "Z";
-        return time.atZone(here).getOffset().equals(ZoneOffset.UTC) ? utc : utc + " (" + in(time, here) + " here)";
+        return local(time, here) + time.atZone(here).getOffset().getId();
     }
 
-    /** Prints the time in UTC and in quotes, ready to follow {@code --time}. */
+    /** Prints the time in the zone of this host and in quotes, ready to follow {@code --time}. */
     public static String setting(Instant time) {
-        return '"' + local(time, ZoneOffset.UTC) + "Z\"";
+        return '"' + print(time, ZoneId.systemDefault()) + '"';
     }
 
     /** Returns a text such as {@code 2026-11-22 15:00:00+01:00}. */

@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.repository.catalog.rehearsal;
 
-import io.tidemark.pipeline.repository.catalog.journal.Journal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.pipeline.repository.catalog.Repository;
+import io.tidemark.pipeline.repository.catalog.journal.Journal;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.repository.catalog.layout.RehearsalName;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
@@ -57,9 +57,13 @@ final class RehearsalsTest {
 
         Rehearsals.prune(repository, NOW);
 
-        assertThat(repository.objects().names(RehearsalName.WITHOUT_THE_JOURNAL).count().block())
+        assertThat(repository
+                        .objects()
+                        .names(RehearsalName.WITHOUT_THE_JOURNAL)
+                        .count()
+                        .block())
                 .isEqualTo(Rehearsals.KEPT + 1);
-assertThat(new Journal(repository.objects()).read().entries()).hasSize(52 - Rehearsals.KEPT - 1);
+        assertThat(new Journal(repository.objects()).read().entries()).hasSize(52 - Rehearsals.KEPT - 1);
         assertThat(Rehearsals.of(repository.objects(), NOW)).isEqualTo(new Rehearsals(last, passed, NOW));
     }
 }
