@@ -138,6 +138,42 @@ final class BranchPointTest {
         });
     }
 
+    @Test
+    void commitThatEndsInTheSegmentOfTheBranch_isTheLastOneForThePlanToo() throws Exception {
+        histories.run(9, DIRECTORIES, history -> {
+            Writes.largeCommit(history);
+            CommitLedger.Commit large = history.ledger().head();
+            Writes.transaction(history, 5);
+            stopArchiving(history);
+            history.production().crash();
+            beginTimeline(history, large, "--lsn", large.lsn().toString());
+
+            Agreement.require(history);
+            copy(history, large);
+        });
+    }
+
+    @Test
+    void walThatOnlyAHistoryFileProves_isAGapForEveryCommand() throws Exception {
+        histories.run(10, DIRECTORIES, history -> {
+            stopArchiving(history);
+            for (int segment = 0; segment < 3; segment++) {
+                Writes.transaction(history, 5);
+                Cluster.execute(history.production().session(), "SELECT pg_switch_wal()");
+            }
+            Writes.transaction(history, 5);
+            CommitLedger.Commit kept = history.ledger().head();
+            Writes.transaction(history, 5);
+            history.production().crash();
+            beginTimeline(history, kept, "--xid", history.ledger().head().xid());
+
+            Agreement.require(history);
+            assertThat(history.tidemark(List.of("wal", "gaps", "--repository=first"))
+                            .exit())
+                    .isEqualTo(4);
+        });
+    }
+
     private static void stopArchiving(History history) throws Exception {
         history.archiveEverything();
         history.production().outage(Production.Outage.ARCHIVING);

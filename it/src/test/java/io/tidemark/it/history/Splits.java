@@ -1,5 +1,6 @@
 package io.tidemark.it.history;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.it.cluster.Cluster;
@@ -84,9 +85,16 @@ final class Splits {
         Mishaps.awaitRefusal(production.session());
 
         history.must(List.of("expire", RULE + "keep-last=1", RULE + "grace=0s"));
-        history.must(List.of("timeline", "--keep-branch", branch(history, "refused")));
+        String refused = branch(history, "refused");
+        history.must(List.of("timeline", "--keep-branch", refused));
         CommitLedger.Commit head = history.ledger().head();
-        new Restores(history).copy(new Target(List.of("--latest"), List.of(head), head.timeline(), any -> true));
+        // The archiver stops at the refused segment. If the server has finished that one before the commit, no
+        // repository has the commit.
+        CommitLedger.Commit stored =
+                refused.startsWith(Cluster.text(production.session(), "SELECT pg_walfile_name('" + head.lsn() + "')"))
+                        ? head
+                        : requireNonNull(head.parent());
+        new Restores(history).copy(new Target(List.of("--latest"), List.of(stored), head.timeline(), any -> true));
         Accidents.promoteWithoutArchivedWal(history);
         history.archiveEverything();
         Agreement.require(history);

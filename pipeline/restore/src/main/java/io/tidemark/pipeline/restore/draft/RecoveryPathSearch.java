@@ -18,6 +18,7 @@ import io.tidemark.pipeline.repository.catalog.recovery.RecoveryModel;
 import io.tidemark.pipeline.repository.catalog.recovery.TimelineStart;
 import io.tidemark.pipeline.repository.catalog.recovery.WalTimes;
 import io.tidemark.pipeline.repository.catalog.segments.StoredHistory;
+import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
 import io.tidemark.pipeline.repository.catalog.stops.GapCause;
 import io.tidemark.pipeline.repository.catalog.timeline.TimelinePath;
 import io.tidemark.pipeline.repository.catalog.timeline.Timelines;
@@ -353,7 +354,7 @@ public final class RecoveryPathSearch {
         asFound.requireOpen(closed);
         var found = await(Mono.zip(sequential(last::known), sequential(search::find)));
         proof.requireRecordAtTarget(found.getT2());
-        Instant lastCommit = lastCommitOfParent(cluster, timelines, choice.path(), wal)
+        Instant lastCommit = lastCommitOfParent(cluster, timelines, choice, wal)
                 .or(() -> found.getT1().map(LastTransaction.End::time))
                 .orElse(null);
         return new Draft(
@@ -372,12 +373,18 @@ public final class RecoveryPathSearch {
                 notes(closed, branch, unreadNext));
     }
 
+    /** Recovery goes on in the parent's segment. A commit that only ends there has begun in the WAL before it. */
     private static Optional<Instant> lastCommitOfParent(
-            StoredCluster cluster, Timelines timelines, TimelinePath path, WalReach wal) {
-        return wal.gaps().isEmpty() && timelines.parentsCopy(path).isPresent()
-                ? new WalTimes(cluster.system().inventory().log(cluster.segmentSize()))
-                        .lastCommitOfParent(timelines, path)
-                : Optional.empty();
+            StoredCluster cluster, Timelines timelines, TargetChoice.Choice choice, WalReach wal) {
+        if (!wal.gaps().isEmpty() || timelines.parentsCopy(choice.path()).isEmpty()) {
+            return Optional.empty();
+        }
+        WalTimes times = new WalTimes(cluster.system().inventory().log(cluster.segmentSize()));
+        List<LogSpan> before = wal.inheritedEnd() == null
+                ? List.of()
+                : timelines.along(choice.path(), choice.backup().redo(), wal.end(timelines.size()));
+        return times.lastCommitOfParent(timelines, choice.path())
+                .or(() -> times.lastCommit(before).filter(choice.backup().stop().time()::isBefore));
     }
 
     private List<String> notes(List<WalSegmentName> closed, WalBranch branch, Optional<RuntimeException> unreadNext) {

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.search.gaps;
 import static io.tidemark.pipeline.base.control.Await.awaitOptional;
 
 import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.repository.catalog.Repository;
@@ -12,9 +13,11 @@ import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.repository.catalog.recovery.RecoveryModel;
+import io.tidemark.pipeline.repository.catalog.segments.StoredHistory;
 import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
 import io.tidemark.pipeline.repository.catalog.stops.GapCause;
 import io.tidemark.pipeline.repository.catalog.timeline.TimelinePath;
+import io.tidemark.pipeline.repository.catalog.timeline.Timelines;
 import io.tidemark.pipeline.repository.catalog.view.WalView;
 import io.tidemark.pipeline.search.find.ArchivedPath;
 import java.util.Comparator;
@@ -24,6 +27,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,7 +73,7 @@ public record GapReport(
         Set<WalSegmentName> seen = new HashSet<>();
         WalGap blocking = null;
         long more = 0;
-        List<ArchivedPath> paths = ArchivedPath.all(log, system, view.spans(size));
+        List<ArchivedPath> paths = withNewest(ArchivedPath.all(log, system, view.spans(size)), view, model, sound);
         for (ArchivedPath path : paths) {
             Lsn from = path.spans().get(0).first().start(size);
             // Only gaps on the path to the newest timeline prevent a restore to the newest moment.
@@ -95,6 +100,39 @@ public record GapReport(
         }
         long closed = system.timelines().stream().mapToLong(Timeline::asFound).sum();
         return new GapReport(system.system(), List.copyOf(shown.values()), more, closed, blocking);
+    }
+
+    /** A restore follows the newest timeline also if that has no WAL yet. Its history file proves that all WAL before it was written. */
+    private static List<ArchivedPath> withNewest(
+            List<ArchivedPath> paths, WalView view, RecoveryModel model, List<Header> sound) {
+        Timelines timelines = model.timelines();
+        Map<TimelineId, LogSpan> stored =
+                view.spans(timelines.size()).stream().collect(Collectors.toMap(LogSpan::timeline, span -> span));
+        Stream<ArchivedPath> withoutWal = timelines.newestFirst().stream()
+                .filter(timeline -> !timelines.isAbandoned(timeline))
+                .takeWhile(timeline -> !stored.containsKey(timeline))
+                .flatMap(timeline -> timelines.known(timeline).stream())
+                .map(StoredHistory::history)
+                .map(history -> new ArchivedPath(
+                        history,
+                        TimelinePath.of(history).stored(stored, timelines.size()),
+                        List.of(),
+                        timelines.size()))
+                .filter(path -> !path.spans().isEmpty() && sound.stream().anyMatch(path::contains));
+        // A gap on that timeline itself is a damaged .partial file of its parent, and the parent's path names that
+        // file.
+        return Stream.concat(
+                        withoutWal
+                                .limit(1)
+                                .filter(path -> view
+                                        .gaps(
+                                                model,
+                                                TimelinePath.of(path.history()),
+                                                path.spans().get(0).first().start(path.size()))
+                                        .stream()
+                                        .noneMatch(gap -> gap.span().timeline().equals(path.timeline()))),
+                        paths.stream())
+                .toList();
     }
 
     /** The oldest stored segment may be a timeline's last one, in whose place recovery reads that of the next timeline. */
