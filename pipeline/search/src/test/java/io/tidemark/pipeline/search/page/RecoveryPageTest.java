@@ -62,11 +62,11 @@ final class RecoveryPageTest {
                 .contains("Timeline 2promoted 12 Nov 14:33");
         assertThat(texts(page, "tr"))
                 .contains(
-                        "2026-11-01 02:14:00 to2026-11-06 21:40:00can be restoredevery moment"
+                        "2026-11-01 02:14:00Z to2026-11-06 21:40:00Zcan be restoredevery moment"
                                 + "tidemark restore --to /srv/copy --time '2026-11-06 21:40:00Z' --timeline 3",
-                        "2026-11-06 21:40:00 to2026-11-07 13:05:00gap1 segment of WAL missing: 0000000100000012000000A4",
-                        "2026-11-16 11:00:00key rotationto principal key shop-2026-11 of vault, node db2",
-                        "2026-11-22 02:14:00backupfull, 20261122T021400Z-a1b2c3");
+                        "2026-11-06 21:40:00Z to2026-11-07 13:05:00Zgap1 segment of WAL missing: 0000000100000012000000A4",
+                        "2026-11-16 11:00:00Zkey rotationto principal key shop-2026-11 of vault, node db2",
+                        "2026-11-22 02:14:00Zbackupfull, 20261122T021400Z-a1b2c3");
     }
 
     @Test
