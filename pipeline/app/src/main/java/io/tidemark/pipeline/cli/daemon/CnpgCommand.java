@@ -161,7 +161,7 @@ public final class CnpgCommand {
 
         private boolean isUsable(DaemonCommand daemon, CommandContext context) {
             try {
-                daemon.read(context).configuration().repositories(List.of());
+                DaemonCommand.read(context).configuration().repositories(List.of());
                 unusable = null;
             } catch (UsageError why) {
                 if (unusable == null) {
