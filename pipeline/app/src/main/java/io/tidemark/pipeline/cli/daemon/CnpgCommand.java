@@ -145,7 +145,7 @@ public final class CnpgCommand {
             context.options().set().forEach(setting -> options.addAll(List.of("--set", setting)));
             try (Sidecar sidecar =
                     plugin(context).besideInstance(Path.of(places.sockets), Path.of(places.data), options, this)) {
-                while (!isUsable(daemon, context)) {
+                while (!isUsable(context)) {
                     awaitDone(Mono.delay(BETWEEN_READINGS, context.files()));
                 }
                 return daemon.run(context, (started, ending) -> {
@@ -159,7 +159,7 @@ public final class CnpgCommand {
             }
         }
 
-        private boolean isUsable(DaemonCommand daemon, CommandContext context) {
+        private boolean isUsable(CommandContext context) {
             try {
                 DaemonCommand.read(context).configuration().repositories(List.of());
                 unusable = null;
