@@ -38,7 +38,8 @@ final class ReleaseFilesTest {
     private static final Pattern LINK = Pattern.compile("]\\((?![a-z]+:|#)([^)#\\s]+)[^)\\s]*\\)");
 
     /** Libraries name these modules in code that Tidemark does not use. */
-    private static final Set<String> UNUSED_MODULES = Set.of("java.compiler", "java.desktop", "jdk.httpserver", "jdk.jfr");
+    private static final Set<String> UNUSED_MODULES =
+            Set.of("java.compiler", "java.desktop", "jdk.httpserver", "jdk.jfr");
 
     @Test
     void checksums_coverEveryFileOfTheRelease() throws IOException, GeneralSecurityException {
