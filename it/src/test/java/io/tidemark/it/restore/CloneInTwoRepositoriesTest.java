@@ -7,6 +7,7 @@ import io.tidemark.it.cluster.Ledger;
 import io.tidemark.it.cluster.Mishaps;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.pipeline.demo.scratch.PostgresServer;
+import io.tidemark.pipeline.demo.scratch.Programs;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -63,21 +64,28 @@ final class CloneInTwoRepositoriesTest {
             assertThat(answers.refusedRestore(8, "--repository=second"))
                     .as("the optional repository alone would give the clone's rows")
                     .contains("repository \"local\" has conflicting WAL");
+            Path away =
+                    Files.move(cluster.repository("local"), cluster.directory().resolve("away"));
+            assertThat(secondAlone(cluster).said()).contains("the required repository \"local\" does not answer");
+            Files.move(away, cluster.repository("local"));
 
             assertThat(cluster.recovered("named", "--branch", own))
                     .isEqualTo(production.last().state());
             cluster.run("timeline", "--keep-branch", own);
             assertThat(cluster.recovered("kept")).isEqualTo(production.last().state());
-            assertThat(cluster.product()
-                            .run(
-                                    "restore",
-                                    "--dry-run",
-                                    "--repository=second",
-                                    "--to",
-                                    cluster.directory().resolve("second-only").toString())
-                            .exit())
+            assertThat(secondAlone(cluster).exit())
                     .as("the second repository alone leads to no last state of production")
                     .isIn(4, 8);
         }
+    }
+
+    private static Programs.Outcome secondAlone(Cluster cluster) {
+        return cluster.product()
+                .run(
+                        "restore",
+                        "--dry-run",
+                        "--repository=second",
+                        "--to",
+                        cluster.directory().resolve("second-only").toString());
     }
 }

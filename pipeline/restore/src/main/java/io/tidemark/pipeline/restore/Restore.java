@@ -225,8 +225,7 @@ public final class Restore implements AutoCloseable {
             throw refused;
         }
         sources.leavingNotice().ifPresent(noticeReader);
-        new UnaskedRepositories(sources).requireNoConflict(plan);
-        return sources.creation().announcedIn(plan);
+        return sources.creation().announcedIn(new UnaskedRepositories(sources).requireNoConflict(plan));
     }
 
     private static Restored execute(
