@@ -34,10 +34,13 @@ import java.util.stream.Stream;
 public record SummarizerSetting(List<ServerSetting> settings, List<String> notes) {
     private static final String NAME = "summarize_wal";
 
-    /** PostgreSQL ignores this setting, and ALTER SYSTEM keeps it. It says what comes after the pause: {@code on}, or {@code reset} if that is not known. */
+    /** Marks the pause. Its value is {@code on} if the summarizer was on, and {@code reset} if that is not known. PostgreSQL ignores it, and ALTER SYSTEM keeps it. */
     private static final String LATER = "tidemark.summarize_wal_later";
 
     private static final Set<String> OFF = Set.of("off", "false", "no", "0");
+    /** ALTER SYSTEM writes a user's {@code off} in lower case, so the capitals show that the value is still that of the restore. */
+    private static final ServerSetting PAUSED = new ServerSetting(NAME, "OFF");
+
     /** Earlier servers refuse the setting. */
     private static final int SINCE = 17;
 
@@ -67,11 +70,11 @@ public record SummarizerSetting(List<ServerSetting> settings, List<String> notes
         if (postgres < SINCE || !mayGetStuck && !(isOn && recovery == Recovery.ENDS_WITH_A_PROMOTION)) {
             return new SummarizerSetting(List.of(), List.of());
         }
-        ServerSetting off = new ServerSetting(NAME, "off");
+
         return value != null && !isOn
-                ? new SummarizerSetting(List.of(off), List.of())
+                ? new SummarizerSetting(List.of(new ServerSetting(NAME, value)), List.of())
                 : new SummarizerSetting(
-                        List.of(off, new ServerSetting(LATER, isOn ? "on" : "reset")),
+                        List.of(PAUSED, new ServerSetting(LATER, isOn ? "on" : "reset")),
                         List.of(
                                 "summarize_wal is off for this recovery. Tidemark's daemon switches it on again when pg_wal has only segments of"
                                         + " the server's new timeline, which " + LATER + " tells it"));
@@ -80,26 +83,29 @@ public record SummarizerSetting(List<ServerSetting> settings, List<String> notes
     /** Ends the pause in a running server if that is safe, and returns whether it has. Blocks. */
     public static boolean resume(Path dataDirectory) throws IOException {
         Path file = RestoredPaths.AUTO_CONF.under(dataDirectory);
-        String later = Files.exists(file)
-                ? AutoConf.line(LATER, List.of(WholeFile.SETTINGS.text(file)))
-                        .map(AutoConf::value)
-                        .orElse(null)
-                : null;
-        Long server = later == null ? null : RunningServer.on(dataDirectory).orElse(null);
+        boolean isPaused = Files.exists(file)
+                && AutoConf.line(LATER, List.of(WholeFile.SETTINGS.text(file))).isPresent();
+        Long server = isPaused ? RunningServer.on(dataDirectory).orElse(null) : null;
         if (server == null || !isSafe(dataDirectory)) {
             return false;
         }
-        String last = "on".equals(later) ? new ServerSetting(NAME, "on").line() + "\n" : "";
-        AutoConfFile.change(
-                dataDirectory,
-                text -> AutoConf.line(LATER, List.of(text)).isEmpty()
-                        ? text
-                        : text.lines()
-                                        .filter(line -> !Set.of(NAME, LATER).contains(AutoConf.name(line)))
-                                        .collect(Collectors.joining("\n", "", "\n"))
-                                + last);
+        AutoConfFile.change(dataDirectory, SummarizerSetting::afterThePause);
         return ShortProgram.answer(List.of("sh", "-c", "kill -s HUP \"$0\"", server.toString()), Map.of())
                 .isPresent();
+    }
+
+    /** Returns {@code postgresql.auto.conf} without the pause. A value that somebody has set since the restore stays. */
+    static String afterThePause(String text) {
+        if (AutoConf.line(LATER, List.of(text)).isEmpty()) {
+            return text;
+        }
+        boolean isOurs = AutoConf.has(text, PAUSED);
+        boolean wasOn = AutoConf.has(text, new ServerSetting(LATER, "on"));
+        Set<String> ended = isOurs ? Set.of(NAME, LATER) : Set.of(LATER);
+        return Stream.concat(
+                        text.lines().filter(line -> !ended.contains(AutoConf.name(line))),
+                        isOurs && wasOn ? Stream.of(new ServerSetting(NAME, "on").line()) : Stream.empty())
+                .collect(Collectors.joining("\n", "", "\n"));
     }
 
     /** The summarizer begins with the oldest segment. From there on, it must need no other timeline than the server's last one. A restore that has not opened the server still changes its settings. */

@@ -257,7 +257,7 @@ final class RestoreTest {
                 .history(2, "1\t0/5000100\tno recovery target specified\n")
                 .wal(2, 5, 5);
 
-        assertThat(plan(RestoreRequest.latest(target)).settings()).contains(new ServerSetting("summarize_wal", "off"));
+        assertThat(plan(RestoreRequest.latest(target)).settings()).contains(new ServerSetting("summarize_wal", "OFF"));
     }
 
     @Test

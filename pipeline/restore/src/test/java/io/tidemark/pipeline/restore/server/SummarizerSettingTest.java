@@ -36,7 +36,24 @@ final class SummarizerSettingTest {
         assertThat(found.settings())
                 .filteredOn(setting -> setting.name().equals("summarize_wal"))
                 .hasSize(settings)
-                .allMatch(setting -> setting.line().equals("summarize_wal = 'off'"));
+                .allMatch(setting -> setting.value().equalsIgnoreCase("off"));
         assertThat(found.notes()).hasSize(notes);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            value = {
+                "OFF | on | summarize_wal = 'on'",
+                "OFF | reset | work_mem = '8MB'",
+                "off | on | summarize_wal = 'off'"
+            },
+            delimiter = '|')
+    void endOfThePause_keepsWhatAUserHasSetSince(String value, String later, String lastLine) {
+        String file =
+                "work_mem = '8MB'\nsummarize_wal = '%s'\ntidemark.summarize_wal_later = '%s'\n".formatted(value, later);
+
+        assertThat(SummarizerSetting.afterThePause(file))
+                .endsWith(lastLine + "\n")
+                .startsWith("work_mem");
     }
 }
