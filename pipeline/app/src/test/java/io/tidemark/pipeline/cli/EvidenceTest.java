@@ -162,7 +162,7 @@ final class EvidenceTest {
                         objects.compress(1))));
     }
 
-    private void play() throws IOException {
+    private void init() throws IOException {
         Files.setPosixFilePermissions(
                 Files.copy(ReleasedRepository.RELEASED.resolve("box.key"), directory.resolve("box.key")),
                 PosixFilePermissions.fromString("rw-------"));
@@ -173,6 +173,10 @@ final class EvidenceTest {
                 keys: { memory: %1$s/memory, provider: { box: { file: %1$s/box.key } }, recipients: [{ provider: box }] }
                 """.formatted(directory));
         run(0, 0, "init --without-recovery-key");
+    }
+
+    private void play() throws IOException {
+        init();
         for (int day = 9; day < DAYS; day += 10) {
             store(day - 9, 10);
             run(day, 0, "expire" + RETENTION);
@@ -233,13 +237,36 @@ final class EvidenceTest {
         assertThat(journalWithOneDamagedEntry()).contains("Records that are corrupt or cannot be read: 1.");
     }
 
+    @Test
+    void backupThatIsFoundDamagedAfterItsFirstRecord_isReportedAsDamagedWhenItIsGone() throws IOException {
+        init();
+        store(0, 2);
+        run(1, 0, "expire" + RETENTION);
+        try (Stream<Path> files = Files.walk(directory.resolve("main"))) {
+            damage(files.filter(file -> file.endsWith(Wal.segment(1, 3).toString()))
+                    .findFirst()
+                    .orElseThrow());
+        }
+        run(1, 4, "verify");
+        store(2, 5);
+        run(6, 0, "expire" + RETENTION);
+
+        assertThat(events("backup", 1, 1))
+                .singleElement()
+                .satisfies(
+                        backup -> assertThat(backup.get("detail").getAsString()).contains("damaged", "removed since"));
+    }
+
+    private static void damage(Path object) throws IOException {
+        byte[] bytes = Files.readAllBytes(object);
+        bytes[bytes.length / 2] ^= 1;
+        Files.delete(object);
+        Files.write(object, bytes);
+    }
+
     private String journalWithOneDamagedEntry() throws IOException {
         try (Stream<Path> entries = Files.list(directory.resolve("main/shop/rehearsal/journal"))) {
-            Path entry = entries.filter(Files::isRegularFile).findFirst().orElseThrow();
-            byte[] bytes = Files.readAllBytes(entry);
-            bytes[bytes.length / 2] ^= 1;
-            Files.delete(entry);
-            Files.write(entry, bytes);
+            damage(entries.filter(Files::isRegularFile).findFirst().orElseThrow());
         }
         return run(DAYS - 1, 0, "timeline --from " + FIRST);
     }

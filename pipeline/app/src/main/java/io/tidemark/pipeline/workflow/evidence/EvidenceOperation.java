@@ -15,7 +15,6 @@ import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
 import io.tidemark.pipeline.repository.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.repository.catalog.journal.Journal;
 import io.tidemark.pipeline.repository.catalog.journal.JournalEntry;
-import io.tidemark.pipeline.repository.catalog.layout.JournalName;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.repository.catalog.production.SystemLife;
@@ -60,9 +59,10 @@ public record EvidenceOperation(Site site, ClusterSettings cluster, Instant from
         List<JournalEntry> shown = new ArrayList<>(Rehearsals.entries(repository.objects(), now));
         shown.addAll(present.all());
         Journal.Read journal = new Journal(repository.objects()).read();
-        Map<JournalName, JournalEntry> events = new HashMap<>();
-        journal.entries().forEach(entry -> events.put(entry.name(), asPast(entry)));
-        shown.forEach(entry -> events.put(entry.name(), entry));
+        Map<String, JournalEntry> events = new HashMap<>();
+        journal.entries()
+                .forEach(entry -> events.merge(entry.event(), asPast(entry), (one, other) -> one.good() ? other : one));
+        shown.forEach(entry -> events.put(entry.event(), entry));
 
         List<String> unknown = new ArrayList<>(NEVER_KNOWN);
         events.values().stream()

@@ -2,11 +2,13 @@ package io.tidemark.pipeline.search.timeline;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.repository.catalog.Repository;
+import io.tidemark.pipeline.repository.catalog.damage.KnownDamage;
 import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
 import io.tidemark.pipeline.repository.catalog.journal.JournalEntry;
 import io.tidemark.pipeline.repository.catalog.journal.JournalEntry.Kind;
 import io.tidemark.pipeline.repository.catalog.manifest.BackupKind;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
 import io.tidemark.pipeline.search.gaps.GapReport;
 import io.tidemark.pipeline.search.gaps.LostPeriod;
 import io.tidemark.pipeline.search.gaps.WalGap;
@@ -59,7 +61,7 @@ public record PresentEvents(Repository repository, List<Inventory> systems, List
         long badBlocks = system.badBlocks(backup.label());
         String problem = system.whole().of(backup).incomplete() != null
                 ? "it is incomplete"
-                : system.damage().affects(backup.label())
+                : isDamaged(system.damage(), backup)
                         ? "it is damaged"
                         : badBlocks > 0 ? "it has " + badBlocks + " damaged blocks" : null;
         return JournalEntry.of(
@@ -69,6 +71,20 @@ public record PresentEvents(Repository repository, List<Inventory> systems, List
                 backup.backup() + ", of node " + backup.node() + " on timeline "
                         + backup.timeline().number(),
                 problem);
+    }
+
+    /** A backup is useless without the WAL between its start and its stop. */
+    private static boolean isDamaged(KnownDamage damage, Header backup) {
+        List<LogSpan> blocked = damage.blocked().stream()
+                .filter(span -> span.timeline().equals(backup.timeline()))
+                .toList();
+        return damage.affects(backup.label())
+                || !LogSpan.between(
+                                blocked,
+                                backup.redo(),
+                                backup.stop().lsn(),
+                                backup.cluster().segmentSize())
+                        .isEmpty();
     }
 
     private static Optional<JournalEntry> lost(WalGap gap) {

@@ -23,7 +23,7 @@ import reactor.core.publisher.Mono;
 
 /**
  * Keeps a small record of each event for 400 days, whatever the retention is. What a repository shows by itself, such as a backup, gets its
- * entry only before it is deleted. No restore and no report of the present state reads the journal. The methods wait, and fail as the store does.
+ * entry from the next expiry, before anything is deleted. No restore and no report of the present state reads the journal. The methods wait, and fail as the store does.
  */
 public record Journal(SealedObjects objects) {
 

@@ -60,8 +60,14 @@ public record JournalEntry(
                 null);
     }
 
-    public JournalName name() {
-        return JournalName.of(at, (kind + "/" + subject).hashCode());
+    /** No object is replaced, so a backup that is found damaged later gets a second entry. */
+    JournalName name() {
+        return JournalName.of(at, (kind + "/" + subject + (kind == Kind.BACKUP && !good ? "/bad" : "")).hashCode());
+    }
+
+    /** Returns what all entries about one event have in common. */
+    public String event() {
+        return kind + "/" + at.getEpochSecond() + "/" + subject;
     }
 
     /** Whether it has happened in a period, or reaches into it. */
