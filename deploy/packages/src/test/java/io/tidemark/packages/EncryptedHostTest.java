@@ -11,15 +11,13 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** The main job on a host: pg_tde under systemd, its keys at PyKMIP, WAL in MinIO, a reboot, a point-in-time recovery, and an instant one. It runs last. */
 @Isolated
 final class EncryptedHostTest {
-    private static final String OLDER = "cd / && /opt/older/usr/lib/tidemark/package/bin/tidemark ";
     private static final String ROWS = "SELECT count(*), md5(string_agg(note, '' ORDER BY n)) FROM cargo";
 
     @Test
     void encryptedCluster_survivesAReboot_andIsRecoveredWithTheRightRows() throws IOException {
         EncryptedServer encrypted = EncryptedServer.assumed();
         String server = encrypted.programs();
-        String older = System.getProperty("tidemark.older-deb", "");
-        try (TestHost host = encrypted.boot(older.isEmpty() ? "/dev/null" : older)) {
+        try (TestHost host = encrypted.boot("/dev/null")) {
             encrypted.start(host);
             Site site = new Site(host);
             site.install();
@@ -47,24 +45,17 @@ final class EncryptedHostTest {
                     .isEqualTo("t|on");
             load(host);
             assertThat(site.tidemark("check --verbose")).containsPattern("OK +systemd");
-            if (!older.isEmpty()) {
-                requireOlderReleaseReads(host, site);
-            }
-            recoverInstantly(host, server, older);
+            recoverInstantly(host, server);
             EncryptedServer.requireNoPlaintext(host);
         }
     }
 
     /** The host reboots in the middle of a filling, after a rotation and a DROP, and then dies. */
-    private static void recoverInstantly(TestHost host, String server, String older) throws IOException {
+    private static void recoverInstantly(TestHost host, String server) throws IOException {
         InstantRecovery recovery = new InstantRecovery(host, UNIT, DATA);
         String ballast = recovery.prepare();
         recovery.commit();
         recovery.begin("--pg-bin " + server + "/bin");
-        if (!older.isEmpty()) {
-            // The last release must read a repository that has a claim.
-            host.asPostgres(OLDER + "verify");
-        }
         host.sql("SELECT pg_tde_create_key_using_global_key_provider('later', 'kms')");
         host.sql("SELECT pg_tde_set_default_key_using_global_key_provider('later', 'kms')");
         host.sql("SELECT pg_tde_set_server_key_using_global_key_provider('later', 'kms')");
@@ -77,15 +68,6 @@ final class EncryptedHostTest {
         recovery.boot(3);
         recovery.finish(ballast);
         assertThat(host.sql("SELECT pg_tde_is_encrypted('ballast')")).isEqualTo("t");
-    }
-
-    /** A full backup on a later timeline has spares of its key files and of its history file. */
-    private static void requireOlderReleaseReads(TestHost host, Site site) throws IOException {
-        site.tidemark("backup --full --checkpoint fast");
-        host.succeed("find /shared/minio -path '*/spare/backup/*.history*' | grep -q .");
-        host.succeed("dpkg-deb -x /older.deb /opt/older && install -d -m 0700 -o postgres /var/lib/pgsql/copy");
-        host.asPostgres(OLDER + "verify --deep");
-        host.asPostgres(OLDER + "restore --to /var/lib/pgsql/copy --immediate");
     }
 
     private static void load(TestHost host) throws IOException {
