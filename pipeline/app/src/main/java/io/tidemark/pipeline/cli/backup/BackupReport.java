@@ -7,6 +7,7 @@ import io.tidemark.pipeline.backup.request.BackupResult.Reading;
 import io.tidemark.pipeline.backup.source.OnlineBackup;
 import io.tidemark.pipeline.backup.source.OnlineServer;
 import io.tidemark.pipeline.base.config.ClusterSettings;
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.base.event.Plural;
 import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
@@ -17,18 +18,13 @@ import io.tidemark.pipeline.runtime.report.Printable;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.time.ZoneId;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 
 /** Describes a finished or planned backup for people. */
 final class BackupReport {
     private static final int SHOWN_BAD_FILES = 20;
-    private static final DateTimeFormatter LOCAL = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss xxx", Locale.ROOT);
 
     private BackupReport() {}
 
@@ -125,11 +121,7 @@ final class BackupReport {
                         + header.timeline().number(),
                 "  start         " + header.start().lsn(),
                 "  stop          " + header.stop().lsn() + ", "
-                        + local(header.stop().time()));
-    }
-
-    private static String local(Instant time) {
-        return LOCAL.format(time.atZone(ZoneId.systemDefault()));
+                        + HostTime.spaced(header.stop().time()));
     }
 
     private static String rate(BackupResult result) {

@@ -89,7 +89,7 @@ final class InfoOverview {
             if (backup.state() != State.REMOVED && backup.state() != State.ABANDONED && !backup.onlyLendsPacks()) {
                 table.row(
                         backup.label().value(),
-                        header == null ? "" : InfoStatus.time(header.stop().time()),
+                        header == null ? "" : HostTime.spaced(header.stop().time()),
                         header == null ? "" : Long.toString(header.timeline().number()),
                         Amounts.size(backup.storedBytes()),
                         Stream.of(

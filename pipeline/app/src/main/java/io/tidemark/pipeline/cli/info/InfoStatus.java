@@ -77,10 +77,8 @@ record InfoStatus(String cluster, List<Answer<Contents>> answers, List<Finding> 
         Instant until = requireNonNull(moments.until());
         Instant first = RecoveryWindow.firstSecond(requireNonNull(moments.from()), until);
         boolean hasWholeSecond = first.getNano() == 0;
-        return hasWholeSecond ? "from " + time(first) + " to " + time(until) : "to " + HostTime.exact(until);
-    }
-
-    static String time(Instant time) {
-        return HostTime.spaced(time);
+        return hasWholeSecond
+                ? "from " + HostTime.spaced(first) + " to " + HostTime.spaced(until)
+                : "to " + HostTime.exact(until);
     }
 }

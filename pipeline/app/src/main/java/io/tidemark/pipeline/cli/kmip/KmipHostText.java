@@ -6,6 +6,7 @@ import io.tidemark.kmip.message.Operation;
 import io.tidemark.kmip.message.ProtocolVersion;
 import io.tidemark.kmip.message.operation.Query;
 import io.tidemark.kmip.tls.CertificateFacts;
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.base.host.EnumWord;
 import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.runtime.report.Printable;
@@ -13,8 +14,6 @@ import io.tidemark.pipeline.tools.kmip.ServerDiagnosis.Found;
 import io.tidemark.pipeline.tools.kmip.ServerDiagnosis.Host;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneId;
-import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
@@ -23,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes the result for one host as one line, and the details below it if they are wanted. */
 final class KmipHostText {
-    private static final DateTimeFormatter LOCAL = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ssXXX", Locale.ROOT);
     private static final int TERM = 18;
 
     private final Host host;
@@ -141,12 +139,9 @@ final class KmipHostText {
     private String certificate(@Nullable CertificateFacts facts) {
         return facts == null
                 ? "none"
-                : facts.shown() + ", by " + KmipException.quoted(facts.issuer()) + ", from " + local(facts.notBefore())
-                        + " to " + local(facts.notAfter()) + ", " + days(facts);
-    }
-
-    private static String local(Instant time) {
-        return LOCAL.format(time.atZone(ZoneId.systemDefault()));
+                : facts.shown() + ", by " + KmipException.quoted(facts.issuer()) + ", from "
+                        + HostTime.spaced(facts.notBefore()) + " to " + HostTime.spaced(facts.notAfter()) + ", "
+                        + days(facts);
     }
 
     private String days(CertificateFacts facts) {

@@ -103,8 +103,8 @@ public final class RetentionPolicy {
         List<WalStretch> wal = new ArrayList<>();
         for (WindowNeeds.Base base : window) {
             base.backups()
-                    .forEach(backup ->
-                            reasons.add(backup, "recovery to moments since " + words(begin) + " begins with it"));
+                    .forEach(backup -> reasons.add(
+                            backup, "recovery to moments since " + HostTime.seconds(begin) + " begins with it"));
             wal.addAll(WindowNeeds.wal(base));
         }
         for (DatedBackup backup : backups) {
@@ -169,7 +169,7 @@ public final class RetentionPolicy {
         Map<SystemIdentifier, DatedBackup> last = new TreeMap<>();
         for (DatedBackup backup : backups) {
             if (isOfTheFuture(backup, now)) {
-                reasons.add(backup, "its time is in the future: " + words(backup.stopped()));
+                reasons.add(backup, "its time is in the future: " + HostTime.seconds(backup.stopped()));
             }
             last.merge(backup.system(), backup, (a, b) -> DatedBackup.BY_WAL.compare(a, b) < 0 ? b : a);
         }
@@ -178,8 +178,8 @@ public final class RetentionPolicy {
             if (last.containsKey(backup.system())) {
                 reasons.add(
                         backup,
-                        "a clock is wrong: here it is " + words(now) + ", and the last backup is from "
-                                + words(last.get(backup.system()).stopped()));
+                        "a clock is wrong: here it is " + HostTime.seconds(now) + ", and the last backup is from "
+                                + HostTime.seconds(last.get(backup.system()).stopped()));
             }
         }
         return last.keySet();
@@ -237,7 +237,7 @@ public final class RetentionPolicy {
     private static void keepSince(Instant begin, List<DatedBackup> counted, Reasons reasons) {
         counted.stream()
                 .filter(backup -> !backup.stopped().isBefore(begin))
-                .forEach(backup -> reasons.add(backup, "it was taken since " + words(begin)));
+                .forEach(backup -> reasons.add(backup, "it was taken since " + HostTime.seconds(begin)));
     }
 
     /**
@@ -281,9 +281,5 @@ public final class RetentionPolicy {
         timelines.forEach(timeline -> decided.add(new SystemTimeline(timeline.system(), timeline.timeline())));
         decided.removeIf(branch -> doubtful.contains(branch.system()));
         return decided;
-    }
-
-    private static String words(Instant time) {
-        return HostTime.seconds(time);
     }
 }

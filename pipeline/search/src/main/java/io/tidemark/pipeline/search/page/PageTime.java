@@ -17,10 +17,6 @@ public final class PageTime {
         return DateTimeFormatter.ofPattern(pattern, Locale.ENGLISH).withZone(ZoneId.systemDefault());
     }
 
-    public static String exact(Instant moment) {
-        return HostTime.spaced(moment);
-    }
-
     /** Returns the moment with as much precision as the picture can show. */
     static String shortly(Instant moment, TimeScale scale) {
         Duration shown = Duration.between(scale.from(), scale.until());
@@ -66,7 +62,7 @@ public final class PageTime {
                 "time",
                 distance(moment, now),
                 "title",
-                exact(moment),
+                HostTime.spaced(moment),
                 "data-age",
                 Duration.between(moment, now).toMillis());
     }

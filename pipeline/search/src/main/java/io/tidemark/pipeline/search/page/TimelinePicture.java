@@ -298,8 +298,8 @@ final class TimelinePicture {
                         "timeline " + drawn.lane().timeline().number())
                 .element(
                         "title",
-                        "Every moment from " + PageTime.exact(stretch.from()) + " to " + PageTime.exact(stretch.until())
-                                + " can be restored: " + stretch.at(stretch.until()))
+                        "Every moment from " + HostTime.spaced(stretch.from()) + " to "
+                                + HostTime.spaced(stretch.until()) + " can be restored: " + stretch.at(stretch.until()))
                 .close();
     }
 
@@ -333,7 +333,7 @@ final class TimelinePicture {
 
     private static String detail(LaneRow row) {
         Instant until = row.until();
-        return PageTime.exact(row.at()) + (until == null ? "" : " to " + PageTime.exact(until)) + ", " + row.kind()
+        return HostTime.spaced(row.at()) + (until == null ? "" : " to " + HostTime.spaced(until)) + ", " + row.kind()
                 + ": " + row.detail();
     }
 
