@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.TestEnvironment;
+import io.tidemark.pipeline.base.host.ShellWord;
 import io.tidemark.pipeline.demo.scratch.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,6 +13,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -82,6 +85,51 @@ final class MigrationAndBatchJobTest {
 
         assertThat(UndoBench.rows(session, "film")).isEqualTo(before);
         requireNoPlainText();
+    }
+
+    @Test
+    void page_showsADroppedColumn_andItsCommandsBringBackATableAndASchema() throws Exception {
+        List<String> rows = create("\"Odd 'one\"", 10);
+        Cluster.execute(session, "CREATE SCHEMA acme; CREATE SCHEMA kept");
+        List<String> inSchema = create("acme.tenant", 20);
+        create("kept.last", 5);
+        Cluster.execute(session, "ALTER TABLE kept.last DROP note");
+        Cluster.execute(session, "DROP TABLE kept.last");
+        Cluster.execute(session, "DROP TABLE \"Odd 'one\"");
+        Cluster.execute(session, "DROP SCHEMA acme CASCADE");
+        Cluster.archiveEverything(session);
+
+        String page = bench.cluster.run("timeline", "--html").output();
+        List<String> offers = Pattern.compile("<code>((?!</code>).)*extract.*?</code>")
+                .matcher(page)
+                .results()
+                .map(code -> code.group()
+                        .replaceAll("<[^>]*>", "")
+                        .replace("&quot;", "\"")
+                        .replace("&#39;", "'"))
+                .filter(offer -> offer.matches(".*(kept|Odd|acme).*"))
+                .toList();
+
+        assertThat(page).contains("dropped a column of shop.kept.last");
+        assertThat(offers).hasSize(3);
+        assertThat(offers.get(0))
+                .as("a schema that has only lost its last table")
+                .contains("--table shop.kept.last");
+        bench.must(asTyped(offers.get(1)));
+        assertThat(UndoBench.rows(session, "\"Odd 'one\"")).isEqualTo(rows);
+        bench.load(bench.must(asTyped(offers.get(2))));
+        assertThat(UndoBench.rows(session, "acme.tenant")).isEqualTo(inSchema);
+        requireNoPlainText();
+    }
+
+    /** Adds what a user's host has by default: the program, the place for scratch servers, and the way to the server. */
+    private String asTyped(String offer) throws SQLException {
+        return offer.replaceFirst("^tidemark extract --config \\S+", Matcher.quoteReplacement(bench.typed()))
+                .replace(
+                        " psql -X",
+                        " psql -X -d "
+                                + ShellWord.of(
+                                        bench.cluster.connection(bench.server).replaceAll("dbname=\\S+", "")));
     }
 
     @Test

@@ -156,7 +156,7 @@ record RestoreAdvice(String brings, String command) {
             case DROP -> "drop table " + name;
             case TRUNCATE -> "truncate " + name;
             case DROP_DATABASE -> "drop database " + name;
-            case COMMIT, RESTORE_POINT -> "";
+            case COMMIT, RESTORE_POINT, DROP_COLUMN -> "";
         };
         try {
             UndoneStatement.parse(statement);

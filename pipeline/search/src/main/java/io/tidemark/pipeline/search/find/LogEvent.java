@@ -4,6 +4,8 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalLocation;
 import io.tidemark.pipeline.repository.json.Json;
+import io.tidemark.pipeline.search.names.RemovedObject;
+import io.tidemark.pipeline.search.names.WantedName;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -18,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param names the restore point's name, or the names of what was dropped or truncated as SQL writes them, tables first; empty
  *     for a commit
  * @param along the timeline that a restore must follow to reach the event; null if there is only one possible timeline
+ * @param toBringBack what {@code extract} must be asked for after a drop; empty if that is not known
  */
 public record LogEvent(
         Kind kind,
@@ -25,7 +28,8 @@ public record LogEvent(
         long xid,
         Instant time,
         List<String> names,
-        @Nullable TimelineId along) {
+        @Nullable TimelineId along,
+        List<WantedName> toBringBack) {
     /**
      * Orders by time. Transactions that end at nearly the same moment can stand in the log in another order than their times.
      */
@@ -40,16 +44,23 @@ public record LogEvent(
         DROP,
         TRUNCATE,
         /** The event's position is that of the first record that removes something. The commit comes later. */
-        DROP_DATABASE;
+        DROP_DATABASE,
+        /** The names are those of the tables. */
+        DROP_COLUMN;
 
         /** Returns whether data was removed, so that somebody may want to restore the state before it. */
         public boolean isLoss() {
-            return this == DROP || this == TRUNCATE || this == DROP_DATABASE;
+            return this == DROP || this == TRUNCATE || this == DROP_DATABASE || this == DROP_COLUMN;
         }
     }
 
     public LogEvent {
         names = List.copyOf(names);
+        toBringBack = List.copyOf(toBringBack);
+    }
+
+    public LogEvent(Kind kind, WalLocation at, long xid, Instant time, List<String> names, @Nullable TimelineId along) {
+        this(kind, at, xid, time, names, along, List.of());
     }
 
     /** An event as JSON shows it. */
@@ -80,7 +91,10 @@ public record LogEvent(
             case RESTORE_POINT -> "restore point \"" + names.get(0) + '"';
             case DROP -> "dropped " + firstNames();
             case TRUNCATE -> "truncated " + firstNames();
-            case DROP_DATABASE -> "dropped database " + firstNames();
+            case DROP_DATABASE ->
+                (names.get(0).startsWith(RemovedObject.UNNAMED_DATABASE) ? "dropped " : "dropped database ")
+                        + firstNames();
+            case DROP_COLUMN -> "dropped a column of " + firstNames();
         };
     }
 
@@ -92,6 +106,6 @@ public record LogEvent(
     }
 
     LogEvent along(TimelineId timeline) {
-        return new LogEvent(kind, at, xid, time, names, timeline);
+        return new LogEvent(kind, at, xid, time, names, timeline, toBringBack);
     }
 }

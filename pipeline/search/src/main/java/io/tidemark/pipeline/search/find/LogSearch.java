@@ -258,17 +258,15 @@ public final class LogSearch {
     }
 
     /**
-     * Returns the newest drops and truncations, ordered by time. WAL that has not been inspected yet is skipped.
+     * Returns the newest drops and truncations, also of columns, ordered by time. WAL that has not been inspected yet is skipped.
      *
      * @param segments how many of the newest segments are searched
      */
     public List<LogEvent> newestLosses(int segments, int most) {
-        return ofInspected()
-                .losses(
-                        WantedName.ANY,
-                        new TimeWindow(sinceLast(segments), Instant.MAX),
-                        most,
-                        log.objects().cpu());
+        TimeWindow window = new TimeWindow(sinceLast(segments), Instant.MAX);
+        LossSearch search =
+                new LossSearch(log.ofInspected(), inventory, log.objects().cpu());
+        return lastOf(most, path -> search.ofAllKinds(path, window, most));
     }
 
     /** Returns the transactions that inserted, updated and deleted the most rows of a table: at most {@code most} of each kind. */

@@ -11,6 +11,7 @@ import io.tidemark.pipeline.repository.catalog.log.SegmentLog;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
 import io.tidemark.pipeline.search.names.DropSearch;
+import io.tidemark.pipeline.search.names.Loss;
 import io.tidemark.pipeline.search.names.RemovedObject;
 import io.tidemark.pipeline.search.names.RemovedObjects;
 import io.tidemark.pipeline.search.names.WantedName;
@@ -36,11 +37,27 @@ final class LossSearch {
     }
 
     Stream<LogEvent> newestFirst(ArchivedPath path, WantedName wanted, TimeWindow window) {
-        return removals.newestFirst(path.between(needed(path, window), LogSpan.END), wanted)
-                .map(this::timed)
-                .takeWhile(removed -> !requireNonNull(removed.time()).isBefore(window.from()))
-                .filter(removed -> window.contains(requireNonNull(removed.time())))
-                .flatMap(removed -> events(path, removed).stream());
+        return in(
+                path, window, removals.newestFirst(way(path, window), wanted).map(removed -> new Loss(removed, null)));
+    }
+
+    /** Returns at most so many drops and truncations, and as many dropped columns. */
+    Stream<LogEvent> ofAllKinds(ArchivedPath path, TimeWindow window, int most) {
+        List<LogSpan> way = way(path, window);
+        return Stream.of(removals.losses(way), removals.droppedColumns(way).map(removed -> new Loss(removed, null)))
+                .flatMap(losses -> in(path, window, losses).limit(most));
+    }
+
+    private List<LogSpan> way(ArchivedPath path, TimeWindow window) {
+        return path.between(needed(path, window), LogSpan.END);
+    }
+
+    private Stream<LogEvent> in(ArchivedPath path, TimeWindow window, Stream<Loss> newestFirst) {
+        return newestFirst
+                .map(loss -> new Loss(timed(loss.removed()), loss.schema()))
+                .takeWhile(loss -> !requireNonNull(loss.removed().time()).isBefore(window.from()))
+                .filter(loss -> window.contains(requireNonNull(loss.removed().time())))
+                .flatMap(loss -> events(path, loss).stream());
     }
 
     /** Returns where the search must begin: at the last backup before the window, because it has the names of the relations. */
@@ -66,7 +83,8 @@ final class LossSearch {
     }
 
     /** Returns one event for drops and one for truncations, since one transaction can do both. */
-    private List<LogEvent> events(ArchivedPath path, RemovedObjects removed) {
+    private List<LogEvent> events(ArchivedPath path, Loss loss) {
+        RemovedObjects removed = loss.removed();
         Lsn lsn = removals.lastPositionWith(path.spans(), removed);
         List<LogEvent> events = new ArrayList<>();
         for (RemovedObject.How how : RemovedObject.How.values()) {
@@ -76,7 +94,13 @@ final class LossSearch {
                     .toList();
             if (!names.isEmpty()) {
                 events.add(new LogEvent(
-                        kind(how), path.at(lsn), removed.xid(), requireNonNull(removed.time()), names, null));
+                        kind(how),
+                        path.at(lsn),
+                        removed.xid(),
+                        requireNonNull(removed.time()),
+                        names,
+                        null,
+                        how == RemovedObject.How.DROPPED ? loss.toBringBack() : List.of()));
             }
         }
         return events;
@@ -94,8 +118,9 @@ final class LossSearch {
             case DROPPED -> LogEvent.Kind.DROP;
             case TRUNCATED -> LogEvent.Kind.TRUNCATE;
             case DATABASE_DROPPED -> LogEvent.Kind.DROP_DATABASE;
-            case ROWS_DELETED, ROWS_UPDATED, COLUMN_DROPPED ->
-                throw new IllegalArgumentException("a search for drops has found a part of a table: " + how.name());
+            case COLUMN_DROPPED -> LogEvent.Kind.DROP_COLUMN;
+            case ROWS_DELETED, ROWS_UPDATED ->
+                throw new IllegalArgumentException("a search for drops has found rows: " + how.name());
         };
     }
 }

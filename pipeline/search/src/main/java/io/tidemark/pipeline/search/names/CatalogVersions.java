@@ -315,6 +315,20 @@ final class CatalogVersions {
         return drops.getOrDefault(relation, LogSpan.END).isBefore(at);
     }
 
+    /** Returns whether a schema is known to have a table at a position. Blocks. */
+    boolean hasTablesIn(long database, long schema, Lsn at) {
+        return objects.entrySet().stream()
+                .filter(one -> one.getKey().catalog() == NamingCatalog.RELATION
+                        && one.getKey().database() == database
+                        && one.getValue().get(0).relation().schema() == schema
+                        && !isDropped(new Id(database, one.getKey().oid()), at))
+                .flatMap(one -> Stream.ofNullable(at(one.getKey(), at)))
+                .anyMatch(now -> now.lsn().isBefore(at)
+                        && now.relation().schema() == schema
+                        && now.relation().kind() == RelationKind.TABLE
+                        && now.relation().rewrites() == 0);
+    }
+
     /** Returns whether a transaction has created an object. */
     boolean isMadeBy(Key key, long xid) {
         List<Version> all = objects.getOrDefault(key, List.of());

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import reactor.core.scheduler.Scheduler;
@@ -50,13 +51,29 @@ public final class DropSearch {
      */
     public Stream<RemovedObjects> newestFirst(
             List<LogSpan> way, Lsn from, WantedName wanted, Consumer<RemovedObjects> unnamed) {
-        return stretches(way, from).flatMap(stretch -> in(way, stretch, wanted, unnamed));
+        return stretches(way, from)
+                .flatMap(stretch -> in(way, stretch, wanted, unnamed))
+                .filter(found -> wanted.what() != WantedName.What.SCHEMA
+                        || found.dropsSchema().test(found.removed()))
+                .map(Found::removed);
     }
 
     /** Does the same for the transactions that have dropped a column of a table. */
     public Stream<RemovedObjects> newestFirst(List<LogSpan> way, Lsn from, WantedName table, String column) {
         ColumnSearch search = new ColumnSearch(log, way, sources, table, column);
         return stretches(way, from).flatMap(stretch -> search.in(stretch, from));
+    }
+
+    /** Returns all drops and truncations, the newest first. Unlike the other searches, it also finds out whether a schema has gone with its tables. */
+    public Stream<Loss> losses(List<LogSpan> way) {
+        return stretches(way, Lsn.INVALID)
+                .flatMap(stretch -> in(way, stretch, WantedName.ANY, any -> {}))
+                .map(Found::asLoss);
+    }
+
+    /** Returns the transactions that have dropped any column, the newest first. */
+    public Stream<RemovedObjects> droppedColumns(List<LogSpan> way) {
+        return stretches(way, Lsn.INVALID).flatMap(new AnyColumnSearch(log, way, sources)::in);
     }
 
     /** Returns whether a backup on the way has ended before a removal. */
@@ -87,8 +104,23 @@ public final class DropSearch {
                 : removed.lsn();
     }
 
-    private Stream<RemovedObjects> in(
-            List<LogSpan> way, Stretch stretch, WantedName wanted, Consumer<RemovedObjects> unnamed) {
+    /** @param dropsSchema reads WAL */
+    private record Found(RemovedObjects removed, CatalogVersions names, Predicate<RemovedObjects> dropsSchema) {
+
+        Loss asLoss() {
+            List<RemovedObject> tables = Loss.tables(removed);
+            boolean isOfSchema =
+                    tables.stream().map(RemovedObject::schemaOid).distinct().count() == 1
+                            && !names.hasTablesIn(
+                                    removed.database(),
+                                    tables.get(0).schemaOid(),
+                                    removed.lsn().plus(1))
+                            && dropsSchema.test(removed.with(tables));
+            return new Loss(removed, isOfSchema ? tables.get(0).schema() : null);
+        }
+    }
+
+    private Stream<Found> in(List<LogSpan> way, Stretch stretch, WantedName wanted, Consumer<RemovedObjects> unnamed) {
 
         List<LogSpan> spans = LogSpan.between(way, stretch.namesFrom(), stretch.end(), log.segmentSize());
         CatalogLog catalogs = new CatalogLog(sources.wal(spans));
@@ -107,10 +139,12 @@ public final class DropSearch {
                 .newestFirst(names.segments())
                 .map(removed -> fitting(removed, wanted, names.versions(), unnamed))
                 .filter(removed -> !removed.objects().isEmpty())
-                .filter(removed -> wanted.what() != WantedName.What.SCHEMA
-                        || new SchemaDrop(log, names.files(), removed)
+                .map(removed -> new Found(
+                        removed,
+                        names.versions(),
+                        some -> new SchemaDrop(log, names.files(), some)
                                 .isConfirmed(LogSpan.between(
-                                        spans, Lsn.INVALID, removed.lsn().plus(1), log.segmentSize())));
+                                        spans, Lsn.INVALID, some.lsn().plus(1), log.segmentSize()))));
     }
 
     private static RemovedObjects fitting(

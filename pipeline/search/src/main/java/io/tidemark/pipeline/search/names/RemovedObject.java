@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param name null if it is not known
  * @param schemaOid tells schemas apart that had the same name at different times; 0 if it is not known
  * @param rows how many rows were deleted or updated; 0 if the object was dropped or truncated
- * @param column null unless a column was dropped
+ * @param column null unless a column was dropped whose name is known
  */
 public record RemovedObject(
         How how,
@@ -22,6 +22,9 @@ public record RemovedObject(
         long schemaOid,
         long rows,
         @Nullable String column) {
+
+    /** Begins the text for a database without a known name. */
+    public static final String UNNAMED_DATABASE = "a database with OID ";
 
     /** For an object that keeps its columns. */
     public RemovedObject(
@@ -79,7 +82,7 @@ public record RemovedObject(
         }
         if (name == null) {
             return how == How.DATABASE_DROPPED
-                    ? "a database with OID " + oid + " whose name is not known"
+                    ? UNNAMED_DATABASE + oid + " whose name is not known"
                     : "a relation with OID " + oid + " whose name is not known";
         }
         return (column == null ? "" : "column " + SqlIdentifiers.quote(column) + " of ")

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.search.page;
 
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.repository.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.repository.catalog.rehearsal.Rehearsal;
 import io.tidemark.pipeline.search.timeline.LaneRow;
@@ -143,12 +144,12 @@ final class MapSection {
 
     private void facts(RecoveryMap map) {
         out.open("dl", "class", "facts");
-        map.lastCommit().ifPresent(commit -> fact("Last commit", map, commit, PageTime.exact(commit)));
+        map.lastCommit().ifPresent(commit -> fact("Last commit", map, commit, HostTime.spaced(commit)));
         map.ownLanes()
                 .flatMap(lane -> lane.backups().stream())
                 .filter(backup -> backup.expiring() == null)
                 .max(Comparator.comparing(Backup::end))
-                .ifPresent(backup -> fact("Newest backup", map, backup.end(), PageTime.exact(backup.end())));
+                .ifPresent(backup -> fact("Newest backup", map, backup.end(), HostTime.spaced(backup.end())));
         List<Gap> gaps =
                 map.lanes().stream().flatMap(lane -> lane.gaps().stream()).toList();
         fact(
@@ -157,7 +158,7 @@ final class MapSection {
                 gaps.isEmpty()
                         ? "nothing is missing"
                         : "the last on "
-                                + PageTime.exact(gaps.get(gaps.size() - 1).from()));
+                                + HostTime.spaced(gaps.get(gaps.size() - 1).from()));
         List<RestorePoint> points = map.lanes().stream()
                 .flatMap(lane -> lane.pointsOfUsers().stream())
                 .sorted(Comparator.comparing(RestorePoint::at))
@@ -168,7 +169,7 @@ final class MapSection {
                 points.isEmpty()
                         ? "moments with a name"
                         : "the last on "
-                                + PageTime.exact(points.get(points.size() - 1).at()));
+                                + HostTime.spaced(points.get(points.size() - 1).at()));
         Rehearsal last = map.rehearsals().last();
         if (last == null) {
             fact("Last rehearsal", "none", repository.hints().onPage("run `tidemark rehearse`"));
@@ -228,7 +229,7 @@ final class MapSection {
                 .element(
                         "p",
                         map.newest()
-                                .map(span -> "The newest moment, " + PageTime.exact(span.until()))
+                                .map(span -> "The newest moment, " + HostTime.spaced(span.until()))
                                 .orElse("Point at a moment"),
                         "class",
                         "what")
@@ -261,7 +262,7 @@ final class MapSection {
             out.element(
                     "p",
                     "A server was promoted on " + PageTime.inWords(fork.promoted()) + ". It went on from timeline "
-                            + fork.parent().number() + " as that was at " + PageTime.exact(fork.left()) + ".",
+                            + fork.parent().number() + " as that was at " + HostTime.spaced(fork.left()) + ".",
                     "class",
                     "soft");
         }
@@ -286,12 +287,18 @@ final class MapSection {
         if (!row.command().isEmpty()) {
             out.empty("br").element("code", row.command());
         }
+        if (!row.extract().isEmpty()) {
+            out.empty("br")
+                    .element("span", "or bring back only this, while production goes on:", "class", "soft")
+                    .empty("br")
+                    .element("code", row.extract());
+        }
         out.close().close();
     }
 
     /** Writes a time that the browser may break only between date and time of day. */
     private void time(Instant moment) {
-        String[] parts = PageTime.exact(moment).split(" ", 2);
+        String[] parts = HostTime.spaced(moment).split(" ", 2);
         out.element("time", parts[0]).text(" ").element("time", parts[1]);
     }
 }

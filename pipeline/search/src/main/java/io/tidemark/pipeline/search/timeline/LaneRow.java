@@ -22,8 +22,15 @@ import org.jspecify.annotations.Nullable;
  * @param until the end of a period; null for a single moment
  * @param brief short text for a picture. Like {@code detail}, it can contain names that users chose, so it must be escaped.
  * @param command restores this moment; empty if that is not possible
+ * @param extract brings back only what was dropped; empty for other rows, or if that is not possible
  */
-public record LaneRow(Instant at, @Nullable Instant until, Kind kind, String brief, String detail, String command) {
+public record LaneRow(
+        Instant at, @Nullable Instant until, Kind kind, String brief, String detail, String command, String extract) {
+
+    private LaneRow(Instant at, @Nullable Instant until, Kind kind, String brief, String detail, String command) {
+        this(at, until, kind, brief, detail, command, "");
+    }
+
     /** The newest 20 of each kind get a row each. The older ones are only counted. */
     private static final int MOST = 20;
 
@@ -98,7 +105,8 @@ public record LaneRow(Instant at, @Nullable Instant until, Kind kind, String bri
                         Kind.DROP,
                         drop.words(),
                         drop.words(),
-                        lane.isRestorable(drop.time()) ? lines.before(lane, drop) : "")));
+                        lane.isRestorable(drop.time()) ? lines.before(lane, drop) : "",
+                        lane.isRestorable(drop.time()) ? lines.extract(lane, drop) : "")));
         Instant commit = lane.lastCommit();
         if (commit != null) {
             rows.add(new LaneRow(commit, null, Kind.LAST_COMMIT, "last commit", "archived last on this timeline", ""));

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.search.timeline;
 
+import static java.util.Objects.requireNonNull;
+
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.base.hint.ClusterHints;
 import io.tidemark.pipeline.base.hint.ShownCommand;
@@ -7,6 +9,7 @@ import io.tidemark.pipeline.base.host.ShellWord;
 import io.tidemark.pipeline.repository.catalog.production.SystemLife;
 import io.tidemark.pipeline.repository.catalog.text.TargetTime;
 import io.tidemark.pipeline.search.find.LogEvent;
+import io.tidemark.pipeline.search.names.WantedName;
 import io.tidemark.pipeline.search.timeline.RecoveryMap.Fork;
 import io.tidemark.pipeline.search.timeline.RecoveryMap.Lane;
 import io.tidemark.pipeline.search.timeline.RecoveryMap.RestorePoint;
@@ -66,16 +69,42 @@ public record RestoreLines(ClusterHints hints, RecoveryMap map) {
                         .filter(other -> other.name().equals(point.name()))
                         .count()
                 == 1;
-        boolean plain = point.name()
-                .codePoints()
-                .noneMatch(c -> Character.isISOControl(c) || Character.getType(c) == Character.FORMAT);
-        String target = unique && plain ? " --name " + ShellWord.of(point.name()) : " --lsn " + point.lsn();
+
+        String target =
+                unique && isVisible(point.name()) ? " --name " + ShellWord.of(point.name()) : " --lsn " + point.lsn();
         return begin() + target + end(lane, along(lane, point.at()));
     }
 
     /** Returns the command that restores to the last moment before a drop. */
     String before(Lane lane, LogEvent drop) {
-        return begin() + " --lsn " + drop.at().lsn() + " --exclusive" + end(lane, along(lane, drop.time()));
+        return begin() + targetBefore(lane, drop);
+    }
+
+    /** Returns the command that brings a dropped table or schema back into the running server; empty if none is known. Pipes leave no plain text on a disk. */
+    String extract(Lane lane, LogEvent drop) {
+        List<WantedName> names = drop.toBringBack();
+        if (names.isEmpty() || !names.stream().map(WantedName::toString).allMatch(RestoreLines::isVisible)) {
+            return "";
+        }
+        boolean isSchema = names.get(0).what() == WantedName.What.SCHEMA;
+        ShownCommand command = ShownCommand.of("extract");
+        for (WantedName name : names) {
+            command = command.and(isSchema ? "--schema" : "--table", name);
+        }
+        return hints.line(command) + targetBefore(lane, drop) + " --out -"
+                + (isSchema
+                        ? " --dry-run"
+                        : " | PGDATABASE="
+                                + ShellWord.of(requireNonNull(names.get(0).database()))
+                                + " psql -X -1 -v ON_ERROR_STOP=1");
+    }
+
+    private String targetBefore(Lane lane, LogEvent drop) {
+        return " --lsn " + drop.at().lsn() + " --exclusive" + end(lane, along(lane, drop.time()));
+    }
+
+    private static boolean isVisible(String text) {
+        return text.codePoints().noneMatch(c -> Character.isISOControl(c) || Character.getType(c) == Character.FORMAT);
     }
 
     private String begin() {

@@ -235,7 +235,14 @@ final class LogSearchTest {
     }
 
     private static LogEvent loss(Lsn lsn, long xid, Instant time, String name) {
-        return new LogEvent(LogEvent.Kind.DROP, new WalLocation(TimelineId.FIRST, lsn), xid, time, List.of(name), null);
+        return new LogEvent(
+                LogEvent.Kind.DROP,
+                new WalLocation(TimelineId.FIRST, lsn),
+                xid,
+                time,
+                List.of(name),
+                null,
+                List.of(WantedName.ofRelation(name, null)));
     }
 
     /** Reading a long log takes hours. Commands such as {@code info} must not wait for that. */

@@ -19,7 +19,7 @@ public record ChangedFiles(List<Long> inserted, List<Long> updated, List<Long> d
     /** The first file of {@code pg_inherits}, which says what is a partition of what. Other system catalogs are left out. */
     public static final long INHERITS = 2611;
 
-    /** Stands among the updated files for a commit that may drop a column. It is the first file of {@code pg_attribute}. */
+    /** Stands among the updated files for a commit that may drop a column, also beside {@link #ANY}. It is the first file of {@code pg_attribute}. */
     public static final long DROPPED_COLUMN = 1249;
 
     public static final ChangedFiles NONE = new ChangedFiles(List.of(), List.of(), List.of(), RelationLengths.NONE);
@@ -69,7 +69,10 @@ public record ChangedFiles(List<Long> inserted, List<Long> updated, List<Long> d
     }
 
     private static List<Long> listed(Set<Long> files, int most) {
-        return files.size() > most || files.contains(ANY) ? List.of(ANY) : List.copyOf(files);
+        if (files.size() <= most && !files.contains(ANY)) {
+            return List.copyOf(files);
+        }
+        return files.contains(DROPPED_COLUMN) ? List.of(ANY, DROPPED_COLUMN) : List.of(ANY);
     }
 
     /** Collects the files of one segment. It is called for most records that are archived. For one thread. */

@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -33,22 +34,26 @@ final class DroppedColumns {
 
     /** Returns false only if the commit drops no column of any table. */
     static boolean mayBeIn(WalRecord record) {
+        return !tablesIn(record).isEmpty() || !ChangedRows.areAllHeld(record);
+    }
+
+    static Set<XactData.Table> tablesIn(WalRecord record) {
         List<ChangedRows.Message> all = ChangedRows.all(record);
-        int[] tables = all.stream()
+        List<ChangedRows.Message> tables = all.stream()
                 .filter(ChangedRows.Message::isOfRelation)
-                .mapToInt(message -> ChangedRows.hash(message.hash()))
                 .distinct()
-                .toArray();
+                .toList();
+        Set<XactData.Table> found = new LinkedHashSet<>();
         for (int i = 1; i < all.size(); i++) {
             if (all.get(i).cache() >= 0 && all.get(i).cache() == all.get(i - 1).cache()) {
-                for (int table : tables) {
-                    if (isOfNewName(all.get(i), table)) {
-                        return true;
+                for (ChangedRows.Message table : tables) {
+                    if (isOfNewName(all.get(i), ChangedRows.hash(table.hash()))) {
+                        found.add(new XactData.Table(table.database(), Integer.toUnsignedLong(table.hash())));
                     }
                 }
             }
         }
-        return !ChangedRows.areAllHeld(record);
+        return found;
     }
 
     private static boolean isOfNewName(ChangedRows.Message message, int ofTable) {

@@ -7,6 +7,7 @@ import io.tidemark.pipeline.postgres.wal.Subtransactions;
 import io.tidemark.pipeline.postgres.wal.WalRecord;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,14 @@ public sealed interface XactData extends MainData {
     static boolean mayDropColumns(WalRecord record) {
         return DroppedColumns.mayBeIn(record);
     }
+
+    /** Returns the tables of which a commit is known to drop a column. It has only a hash of the column's name. */
+    static Set<Table> tablesLosingColumns(WalRecord record) {
+        return DroppedColumns.tablesIn(record);
+    }
+
+    /** A table by its OID and that of its database. */
+    record Table(long database, long oid) {}
 
     /** The end of a transaction, or of a prepared one: then {@link Completion#prepared} says which. */
     record Commit(Completion completion) implements XactData {}
