@@ -5,7 +5,7 @@
 
   <groupId>io.tidemark</groupId>
   <artifactId>tidemark</artifactId>
-  <version>1.4.0</version>
+  <version>2.0.0</version>
   <packaging>pom</packaging>
   <name>Tidemark</name>
   <description>Continuous backup for PostgreSQL, native to pg_tde</description>
@@ -31,7 +31,7 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <project.build.outputTimestamp>2027-01-05T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-08T00:00:00Z</project.build.outputTimestamp>
 
     <aws.version>2.61.4</aws.version>
     <azure-blob.version>12.37.2</azure-blob.version>

@@ -4,7 +4,7 @@
 
 test_host=$PWD/deploy/packages/src/test/sh/test-host
 # The update begins with the package of the last release, which is built from this commit.
-last_release=316a9031
+last_release=65ff78c70
 older_deb=$cache/tidemark-$last_release.deb
 
 install_host_programs() {

@@ -1,5 +1,5 @@
 # One cluster with every job. statefulset.yaml is its server, if the release is named tidemark.
-image: registry.example.com/tidemark:1.4.0
+image: registry.example.com/tidemark:2.0.0
 keysSecret: tidemark-keys
 
 config:

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.tidemark</groupId>
     <artifactId>tidemark</artifactId>
-    <version>1.4.0</version>
+    <version>2.0.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>packages</artifactId>

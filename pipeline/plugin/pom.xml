@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.tidemark</groupId>
     <artifactId>pipeline-modules</artifactId>
-    <version>1.4.0</version>
+    <version>2.0.0</version>
   </parent>
   <artifactId>plugin</artifactId>
   <name>Tidemark: the plugin for CloudNativePG</name>

@@ -1,6 +1,6 @@
 # Install this chart once, into the operator's namespace. docs/platforms/cloudnativepg.md has a whole example.
 
-# Tidemark's image, in a registry of yours: registry.example.com/tidemark:1.4.0. A new image restarts the pods of every Cluster that uses the plugin.
+# Tidemark's image, in a registry of yours: registry.example.com/tidemark:2.0.0. A new image restarts the pods of every Cluster that uses the plugin.
 image: ""
 imagePullSecrets: []
 

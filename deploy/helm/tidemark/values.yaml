@@ -1,6 +1,6 @@
 # docs/platforms/kubernetes.md has a whole example.
 
-# Tidemark's image, in a registry of yours: registry.example.com/tidemark:1.4.0
+# Tidemark's image, in a registry of yours: registry.example.com/tidemark:2.0.0
 image: ""
 imagePullSecrets: []
 

@@ -55,7 +55,7 @@ record Node(TestHost host, String major) implements AutoCloseable {
     /** Runs lines of the manual, or of the test, with the images that this node has. They must succeed. */
     String type(String lines) throws IOException {
         return host.succeed(lines.replace("/postgresql:18", "/postgresql:" + major)
-                .replace("/tidemark:1.4.0", "/tidemark:" + Release.VERSION));
+                .replace("/tidemark:2.0.0", "/tidemark:" + Release.VERSION));
     }
 
     /** Repeats a command until it succeeds. A rewind takes minutes, because pg_tde asks PyKMIP for each file. */
