@@ -4,7 +4,7 @@ import io.tidemark.sinks.ObjectName;
 import java.time.Instant;
 
 /**
- * The name of one entry of the journal. It is below the rehearsals, because the policies of buckets let backups and expiry write and delete there.
+ * The name of one entry of the journal. It is below the rehearsals, because the policies of buckets let backups write there, and expiry delete.
  *
  * @param stamp when the event was, in the form of a backup's label. The same event always gets the same digits
  */
