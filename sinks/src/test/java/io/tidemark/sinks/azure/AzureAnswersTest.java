@@ -10,6 +10,7 @@ import io.tidemark.sinks.testing.cloud.ScriptedHttp.Call;
 import io.tidemark.sinks.testing.cloud.ScriptedHttp.Reply;
 import io.tidemark.sinks.testing.cloud.StoreUses;
 import java.net.URI;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -68,12 +69,14 @@ final class AzureAnswersTest extends AnswerContract {
     }
 
     private List<Kind> reads() {
+        // The library would keep a token for the whole process if it lasted five minutes.
+        String end = ",\"expires_on\":\"" + Instant.now().plusSeconds(280).getEpochSecond() + "\"";
         return List.of(
                 new Kind(
                         "the token of a managed identity",
                         "GET /metadata/.*",
-                        json(200, "{\"access_token\":\"t\",\"expires_in\":\"3600\"}"),
-                        List.of("\"access_token\":\"t\",", ",\"expires_in\":\"3600\""),
+                        json(200, "{\"access_token\":\"t\"" + end + "}"),
+                        List.of("\"access_token\":\"t\",", end),
                         () -> opened(Login.METADATA).stat()),
                 new Kind(
                         "Get Blob of a range",

@@ -18,9 +18,12 @@ import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.NoSuchAlgorithmException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -37,8 +40,6 @@ import reactor.core.scheduler.Schedulers;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ThroughProxyTest {
     private static final ObjectName NAME = ObjectName.of("object");
-    private static final Reply TOKEN = Reply.of(200, """
-    {"access_token": "token", "expires_in": 3600, "token_type": "Bearer", "issued_token_type": "urn:ietf:params:oauth:token-type:access_token"}""");
 
     private Path directory;
     private Tinyproxy proxy;
@@ -76,6 +77,13 @@ final class ThroughProxyTest {
         return client;
     }
 
+    /** Azure's library would keep a managed identity's token for the whole process if it lasted five minutes. */
+    private static Reply token() {
+        return Reply.of(200, """
+    {"access_token": "token", "expires_in": 3600, "expires_on": "%d", "token_type": "Bearer",
+     "issued_token_type": "urn:ietf:params:oauth:token-type:access_token"}""".formatted(Instant.now().plusSeconds(280).getEpochSecond()));
+    }
+
     private static ScriptedHttp emptyAzure() {
         return new ScriptedHttp(call -> Reply.of(404, "").with("x-ms-error-code", "BlobNotFound"));
     }
@@ -106,7 +114,7 @@ final class ThroughProxyTest {
 
     @Test
     void metadataServices_areAskedDirectly() throws IOException {
-        try (ScriptedHttp tokens = new ScriptedHttp(call -> TOKEN);
+        try (ScriptedHttp tokens = new ScriptedHttp(call -> token());
                 ScriptedHttp azure = emptyAzure();
                 ScriptedHttp google = new ScriptedHttp(new ScriptedGcs())) {
             assertThat(client(azure, tokens)
@@ -129,10 +137,13 @@ final class ThroughProxyTest {
     }
 
     @Test
-    void tokenServiceOfAzure_isAskedThroughTheProxy() throws IOException {
-        try (ScriptedHttp tokens = new ScriptedHttp(call -> TOKEN);
+    void tokenServiceOfAzure_isAskedThroughTheProxy() throws IOException, NoSuchAlgorithmException {
+        SSLContext before = SSLContext.getDefault();
+        SSLContext.setDefault(loopback.tls());
+        try (ScriptedHttp tokens = new ScriptedHttp(call -> token(), loopback.tls());
                 ScriptedHttp azure = emptyAzure()) {
             CloudClient client = client(azure, tokens);
+
             client.environment.putAll(Map.of(
                     "AZURE_CLIENT_ID",
                     "client",
@@ -148,6 +159,8 @@ final class ThroughProxyTest {
                     .isNull();
 
             assertThat(requestsFor(tokens)).isPositive();
+        } finally {
+            SSLContext.setDefault(before);
         }
     }
 
@@ -157,7 +170,7 @@ final class ThroughProxyTest {
         SSLSocketFactory before = HttpsURLConnection.getDefaultSSLSocketFactory();
         HttpsURLConnection.setDefaultSSLSocketFactory(loopback.tls().getSocketFactory());
         try (ScriptedHttp exchange = new ScriptedHttp(
-                        call -> call.header("Proxy-Authorization").isEmpty() ? TOKEN : Reply.of(400, "{}"),
+                        call -> call.header("Proxy-Authorization").isEmpty() ? token() : Reply.of(400, "{}"),
                         loopback.tls());
                 ScriptedHttp machine = new ScriptedHttp(call -> Reply.of(200, "of-the-machine"));
                 ScriptedHttp google = new ScriptedHttp(new ScriptedGcs())) {
