@@ -346,11 +346,11 @@ final class KeyPlanning {
         }
     }
 
-    /** Returns the beginning of the first segment that the server has or fetches. */
+    /** Returns the beginning of the first segment that the server has or fetches. If the next timeline's copy of it is not archived, it takes that of the backup's own. */
     private WalLocation begin() {
         WalSegmentSize size = draft.segmentSize();
         WalSegmentName first = Stream.of(
-                        Stream.of(draft.wal().first()),
+                        Stream.of(draft.wal().first(), WalSegmentName.of(draft.backup().timeline(), draft.backup().redo(), size)),
                         survey.ownWal().stream(),
                         draft.system().unarchived().partials())
                 .flatMap(segments -> segments)
