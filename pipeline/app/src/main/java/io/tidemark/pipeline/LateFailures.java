@@ -1,5 +1,6 @@
 package io.tidemark.pipeline;
 
+import java.util.concurrent.CancellationException;
 import io.tidemark.crypto.SecretBytes;
 import io.tidemark.pipeline.base.failure.Detour;
 import io.tidemark.pipeline.cli.command.ExitCode;
@@ -11,7 +12,7 @@ import reactor.util.Loggers;
 /**
  * Takes the failures that arrive after their flow has ended. If several requests run side by side, a damaged object or a lost store makes
  * all of them fail. The flow reports the first failure, and Reactor would log each other one as an error, with its stack.
- * The same holds for a {@link Detour}.
+ * The same holds for a {@link Detour}, and for a cancellation.
  */
 final class LateFailures implements Consumer<Throwable> {
     private final Consumer<Throwable> bugs;
@@ -35,7 +36,7 @@ final class LateFailures implements Consumer<Throwable> {
     public void accept(Throwable late) {
         Throwable failure = Exceptions.unwrap(late);
         // An operation wipes its keys when it ends, and does not wait for the steps that it has cancelled.
-        if (!(failure instanceof Detour || failure instanceof SecretBytes.Wiped)
+        if (!(failure instanceof Detour || failure instanceof CancellationException || failure instanceof SecretBytes.Wiped)
                 && ExitCode.of(failure) == ExitCode.BUG) {
             bugs.accept(late);
         }

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline;
 
+import java.util.concurrent.CancellationException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -69,6 +70,15 @@ final class LateFailuresTest {
         key.close();
 
         Operators.onErrorDropped(catchThrowable(() -> key.copy(KeyAccess.insecure())), Context.empty());
+
+        assertThat(logged).isEmpty();
+    }
+
+    @Test
+    void cancellation_thatReachesAStepWhichHasEnded_isNotLogged() {
+        new LateFailures(logged::add).install();
+
+        Operators.onErrorDropped(new CancellationException("a segment is archived again"), Context.empty());
 
         assertThat(logged).isEmpty();
     }
