@@ -1,5 +1,6 @@
 package io.tidemark.it.repository;
 
+import io.tidemark.pipeline.postgres.wal.Seam;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.tidemark.crypto.postgres.Lsn;
@@ -160,7 +161,8 @@ final class AgedRepository {
         return number > SEGMENTS ? lastDay : end.minusSeconds((SEGMENTS - number) * 86_400 / SEGMENTS_A_DAY);
     }
 
-    private SegmentLog log(WalSegmentName segment) {
+    /** Its seam names no record, so it fits to the real segments before and after it. */
+private SegmentLog log(WalSegmentName segment) {
         Instant time = time(segment.start(SIZE).value() / SIZE.bytes());
         return new SegmentLog(
                 segment,
@@ -181,7 +183,7 @@ final class AgedRepository {
                         List.of(),
                         Set.of(),
                         ChangedFiles.UNKNOWN,
-                        null));
+                        new Seam(segment.start(SIZE), segment.end(SIZE), null, Lsn.INVALID, Lsn.INVALID, /* isBroken= */ false)));
     }
 
     private void segment(ObjectName name) {
