@@ -101,7 +101,7 @@ public record ExpireOperation(Site site, ClusterSettings cluster) {
                         policy(repository.name()),
                         MarkWriter.of(site),
                         mode)
-                .beforeMarks(info -> new Journaling(site, cluster).add(repository, () -> endedEvents(repository, info)))
+                .beforeMarks(info -> new Journaling(site, cluster).add(repository, () -> PresentEvents.of(repository, info.systems()).ended()))
                 .run(books.infoToChange(), named);
         if (!mode.isDryRun()) {
             pruneRehearsals(repository);
@@ -117,12 +117,6 @@ public record ExpireOperation(Site site, ClusterSettings cluster) {
         return report;
     }
 
-    /** A period that lasts gets its entry when it has ended. Until then, no expiry removes its traces. */
-    private static List<JournalEntry> endedEvents(Repository repository, RootInfo info) {
-        return PresentEvents.of(repository, info.systems()).all().stream()
-                .filter(event -> event.kind() != JournalEntry.Kind.UNRESTORABLE || event.until() != null)
-                .toList();
-    }
 
     /** A rehearsal removes old records itself only if its identity may delete. */
     private void pruneRehearsals(Repository repository) {

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.search.gaps;
 
+import java.util.function.Predicate;
 import static io.tidemark.pipeline.base.control.Await.awaitOptional;
 
 import io.tidemark.crypto.postgres.Lsn;
@@ -60,13 +61,22 @@ public record GapReport(
      */
     public static Optional<GapReport> of(Repository repository, @Nullable SystemIdentifier wanted) {
         return awaitOptional(ArchivedLog.of(repository, wanted))
-                .map(log -> of(WalView.ofCertainGaps(repository, log.system()), log.segmentSize()));
-    }
+                .map(log -> of(WalView.ofCertainGaps(repository, new Inventory(repository, log.system())), log.segmentSize(), any -> true));
+}
 
-    private static GapReport of(WalView view, WalSegmentSize size) {
+/**
+ * Does the same for a system that is listed already.
+ *
+ * @param mayAsk the segments that may be asked if the index lacks them
+ */
+public static Optional<GapReport> of(Repository repository, Inventory system, Predicate<WalSegmentName> mayAsk) {
+    return Optional.ofNullable(system.segmentSize()).map(size -> of(WalView.ofCertainGaps(repository, system), size, mayAsk));
+}
+
+    private static GapReport of(WalView view, WalSegmentSize size, Predicate<WalSegmentName> mayAsk) {
         Inventory system = view.system();
         RecoveryModel model = view.model(size);
-        view.examine(model.timelines(), view::mayAsk);
+        view.examine(model.timelines(), mayAsk.and(view::mayAsk));
         List<Header> sound = view.sound(model).backups();
         ArchivedLog log = view.log(size).ofListed(model.timelines().wal()::contains);
         Map<WalSegmentName, WalGap> shown = new TreeMap<>();

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.search.timeline;
 
+import io.tidemark.crypto.postgres.WalSegmentName;
+import java.util.function.Predicate;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.repository.catalog.Repository;
 import io.tidemark.pipeline.repository.catalog.damage.KnownDamage;
@@ -29,12 +31,24 @@ public record PresentEvents(Repository repository, List<Inventory> systems, List
 
     /** Returns the backups, the rotations of principal keys, and the periods that cannot be restored. */
     public List<JournalEntry> all() {
+    return all(any -> true);
+}
+
+/**
+ * Returns those that are ready for the journal. A period that lasts is left out, and no expiry removes its traces. So is what only the newest
+ * segments show, which the index will have before they expire.
+ */
+public List<JournalEntry> ended() {
+    return all(any -> false).stream().filter(event -> event.kind() != Kind.UNRESTORABLE || event.until() != null).toList();
+}
+
+private List<JournalEntry> all(Predicate<WalSegmentName> mayAsk) {
         List<JournalEntry> all = new ArrayList<>();
         for (Inventory system : systems) {
             system.completeBackups().stream()
                     .filter(backup -> backup.backup() != BackupKind.EXTRA)
                     .forEach(backup -> all.add(backup(system, backup)));
-            GapReport.of(repository, system.system()).stream()
+            GapReport.of(repository, system, mayAsk).stream()
                     .flatMap(report -> report.gaps().stream())
                     .forEach(gap -> lost(gap).ifPresent(all::add));
             for (LostPeriod period : LostPeriod.of(repository, system, system.damage())) {

@@ -83,12 +83,11 @@ public final class WalView {
         this.histories = system.readHistories((timeline, why) -> Unreadable.isAboutOneObject(why));
     }
 
-    /** Lists a system, and once more if that shows a gap: a listing that runs while segments are stored can have a new one without an older one. */
-    public static WalView ofCertainGaps(Repository repository, SystemIdentifier system) {
-        Inventory first = new Inventory(repository, system);
+    /** Lists a system once more if its inventory shows a gap: a listing that runs while segments are stored can have a new one without an older one. */
+    public static WalView ofCertainGaps(Repository repository, Inventory first) {
         boolean isWhole =
                 first.timelines().stream().allMatch(timeline -> timeline.gaps().isEmpty());
-        return new WalView(isWhole ? first : new Inventory(repository, system));
+        return new WalView(isWhole ? first : new Inventory(repository, first.system()));
     }
 
     /** Returns a reader of the archived segments, for a caller that knows their names. It reads neither pieces nor {@code .partial} files. */
