@@ -1,6 +1,5 @@
 package io.tidemark.it.repository;
 
-import io.tidemark.pipeline.postgres.wal.Seam;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.tidemark.crypto.postgres.Lsn;
@@ -9,6 +8,7 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.it.cluster.Effort;
 import io.tidemark.pipeline.keys.tde.replay.KeyChanges;
+import io.tidemark.pipeline.postgres.wal.Seam;
 import io.tidemark.pipeline.postgres.wal.log.ChangedFiles;
 import io.tidemark.pipeline.postgres.wal.log.LogFacts;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
@@ -162,7 +162,7 @@ final class AgedRepository {
     }
 
     /** Its seam names no record, so it fits to the real segments before and after it. */
-private SegmentLog log(WalSegmentName segment) {
+    private SegmentLog log(WalSegmentName segment) {
         Instant time = time(segment.start(SIZE).value() / SIZE.bytes());
         return new SegmentLog(
                 segment,
@@ -183,7 +183,13 @@ private SegmentLog log(WalSegmentName segment) {
                         List.of(),
                         Set.of(),
                         ChangedFiles.UNKNOWN,
-                        new Seam(segment.start(SIZE), segment.end(SIZE), null, Lsn.INVALID, Lsn.INVALID, /* isBroken= */ false)));
+                        new Seam(
+                                segment.start(SIZE),
+                                segment.end(SIZE),
+                                null,
+                                Lsn.INVALID,
+                                Lsn.INVALID,
+                                /* isBroken= */ false)));
     }
 
     private void segment(ObjectName name) {

@@ -1,9 +1,9 @@
 package io.tidemark.pipeline;
 
-import java.util.concurrent.CancellationException;
 import io.tidemark.crypto.SecretBytes;
 import io.tidemark.pipeline.base.failure.Detour;
 import io.tidemark.pipeline.cli.command.ExitCode;
+import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
 import reactor.core.Exceptions;
 import reactor.core.publisher.Hooks;
@@ -36,7 +36,9 @@ final class LateFailures implements Consumer<Throwable> {
     public void accept(Throwable late) {
         Throwable failure = Exceptions.unwrap(late);
         // An operation wipes its keys when it ends, and does not wait for the steps that it has cancelled.
-        if (!(failure instanceof Detour || failure instanceof CancellationException || failure instanceof SecretBytes.Wiped)
+        if (!(failure instanceof Detour
+                        || failure instanceof CancellationException
+                        || failure instanceof SecretBytes.Wiped)
                 && ExitCode.of(failure) == ExitCode.BUG) {
             bugs.accept(late);
         }

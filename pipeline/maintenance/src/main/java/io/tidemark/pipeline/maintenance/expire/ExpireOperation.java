@@ -13,8 +13,6 @@ import io.tidemark.pipeline.maintenance.change.MarkWriter;
 import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.retention.RetentionPolicy;
 import io.tidemark.pipeline.repository.catalog.Repository;
-import io.tidemark.pipeline.repository.catalog.holdings.RootInfo;
-import io.tidemark.pipeline.repository.catalog.journal.JournalEntry;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.repository.catalog.layout.BranchName;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
@@ -101,7 +99,11 @@ public record ExpireOperation(Site site, ClusterSettings cluster) {
                         policy(repository.name()),
                         MarkWriter.of(site),
                         mode)
-                .beforeMarks(info -> new Journaling(site, cluster).add(repository, () -> PresentEvents.of(repository, info.systems()).ended()))
+                .beforeMarks(info -> new Journaling(site, cluster)
+                        .add(
+                                repository,
+                                () -> PresentEvents.of(repository, info.systems())
+                                        .ended()))
                 .run(books.infoToChange(), named);
         if (!mode.isDryRun()) {
             pruneRehearsals(repository);
@@ -116,7 +118,6 @@ public record ExpireOperation(Site site, ClusterSettings cluster) {
         }
         return report;
     }
-
 
     /** A rehearsal removes old records itself only if its identity may delete. */
     private void pruneRehearsals(Repository repository) {

@@ -350,7 +350,12 @@ final class KeyPlanning {
     private WalLocation begin() {
         WalSegmentSize size = draft.segmentSize();
         WalSegmentName first = Stream.of(
-                        Stream.of(draft.wal().first(), WalSegmentName.of(draft.backup().timeline(), draft.backup().redo(), size)),
+                        Stream.of(
+                                draft.wal().first(),
+                                WalSegmentName.of(
+                                        draft.backup().timeline(),
+                                        draft.backup().redo(),
+                                        size)),
                         survey.ownWal().stream(),
                         draft.system().unarchived().partials())
                 .flatMap(segments -> segments)

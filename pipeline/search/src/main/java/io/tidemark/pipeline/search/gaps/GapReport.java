@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.search.gaps;
 
-import java.util.function.Predicate;
 import static io.tidemark.pipeline.base.control.Await.awaitOptional;
 
 import io.tidemark.crypto.postgres.Lsn;
@@ -28,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -61,17 +61,21 @@ public record GapReport(
      */
     public static Optional<GapReport> of(Repository repository, @Nullable SystemIdentifier wanted) {
         return awaitOptional(ArchivedLog.of(repository, wanted))
-                .map(log -> of(WalView.ofCertainGaps(repository, new Inventory(repository, log.system())), log.segmentSize(), any -> true));
-}
+                .map(log -> of(
+                        WalView.ofCertainGaps(repository, new Inventory(repository, log.system())),
+                        log.segmentSize(),
+                        any -> true));
+    }
 
-/**
- * Does the same for a system that is listed already.
- *
- * @param mayAsk the segments that may be asked if the index lacks them
- */
-public static Optional<GapReport> of(Repository repository, Inventory system, Predicate<WalSegmentName> mayAsk) {
-    return Optional.ofNullable(system.segmentSize()).map(size -> of(WalView.ofCertainGaps(repository, system), size, mayAsk));
-}
+    /**
+     * Does the same for a system that is listed already.
+     *
+     * @param mayAsk the segments that may be asked if the index lacks them
+     */
+    public static Optional<GapReport> of(Repository repository, Inventory system, Predicate<WalSegmentName> mayAsk) {
+        return Optional.ofNullable(system.segmentSize())
+                .map(size -> of(WalView.ofCertainGaps(repository, system), size, mayAsk));
+    }
 
     private static GapReport of(WalView view, WalSegmentSize size, Predicate<WalSegmentName> mayAsk) {
         Inventory system = view.system();

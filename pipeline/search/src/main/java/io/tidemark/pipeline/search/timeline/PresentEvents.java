@@ -1,8 +1,7 @@
 package io.tidemark.pipeline.search.timeline;
 
-import io.tidemark.crypto.postgres.WalSegmentName;
-import java.util.function.Predicate;
 import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.repository.catalog.Repository;
 import io.tidemark.pipeline.repository.catalog.damage.KnownDamage;
 import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
@@ -20,6 +19,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the events that a repository shows by itself, until an expiry deletes their traces. The methods block, and fail as the store does. */
@@ -31,18 +31,20 @@ public record PresentEvents(Repository repository, List<Inventory> systems, List
 
     /** Returns the backups, the rotations of principal keys, and the periods that cannot be restored. */
     public List<JournalEntry> all() {
-    return all(any -> true);
-}
+        return all(any -> true);
+    }
 
-/**
- * Returns those that are ready for the journal. A period that lasts is left out, and no expiry removes its traces. So is what only the newest
- * segments show, which the index will have before they expire.
- */
-public List<JournalEntry> ended() {
-    return all(any -> false).stream().filter(event -> event.kind() != Kind.UNRESTORABLE || event.until() != null).toList();
-}
+    /**
+     * Returns those that are ready for the journal. A period that lasts is left out, and no expiry removes its traces. So is what only the newest
+     * segments show, which the index will have before they expire.
+     */
+    public List<JournalEntry> ended() {
+        return all(any -> false).stream()
+                .filter(event -> event.kind() != Kind.UNRESTORABLE || event.until() != null)
+                .toList();
+    }
 
-private List<JournalEntry> all(Predicate<WalSegmentName> mayAsk) {
+    private List<JournalEntry> all(Predicate<WalSegmentName> mayAsk) {
         List<JournalEntry> all = new ArrayList<>();
         for (Inventory system : systems) {
             system.completeBackups().stream()
