@@ -4,12 +4,12 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.repository.catalog.Repository;
 import io.tidemark.pipeline.repository.catalog.damage.KnownDamage;
+import io.tidemark.pipeline.repository.catalog.damage.NeededWal;
 import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
 import io.tidemark.pipeline.repository.catalog.journal.JournalEntry;
 import io.tidemark.pipeline.repository.catalog.journal.JournalEntry.Kind;
 import io.tidemark.pipeline.repository.catalog.manifest.BackupKind;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
-import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
 import io.tidemark.pipeline.search.gaps.GapReport;
 import io.tidemark.pipeline.search.gaps.LostPeriod;
 import io.tidemark.pipeline.search.gaps.WalGap;
@@ -35,8 +35,8 @@ public record PresentEvents(Repository repository, List<Inventory> systems, List
     }
 
     /**
-     * Returns those that are ready for the journal. A period that lasts is left out, and no expiry removes its traces. So is what only the newest
-     * segments show, which the index will have before they expire.
+     * Returns the events that an expiry adds to the journal. It leaves out a period that has not ended, and asks no segment that the index
+     * lacks. A later expiry records what these show.
      */
     public List<JournalEntry> ended() {
         return all(any -> false).stream()
@@ -89,18 +89,9 @@ public record PresentEvents(Repository repository, List<Inventory> systems, List
                 problem);
     }
 
-    /** A backup is useless without the WAL between its start and its stop. */
     private static boolean isDamaged(KnownDamage damage, Header backup) {
-        List<LogSpan> blocked = damage.blocked().stream()
-                .filter(span -> span.timeline().equals(backup.timeline()))
-                .toList();
         return damage.affects(backup.label())
-                || !LogSpan.between(
-                                blocked,
-                                backup.redo(),
-                                backup.stop().lsn(),
-                                backup.cluster().segmentSize())
-                        .isEmpty();
+                || damage.blocked().stream().anyMatch(span -> NeededWal.isOwn(backup, span));
     }
 
     private static Optional<JournalEntry> lost(WalGap gap) {
