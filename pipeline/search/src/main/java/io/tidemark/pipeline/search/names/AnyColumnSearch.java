@@ -38,9 +38,7 @@ record AnyColumnSearch(ArchivedLog log, List<LogSpan> way, NameSources sources) 
                                     record.start().lsn(),
                                     commit,
                                     XactData.tablesLosingColumns(record)))
-                            .filter(drop -> !drop.tables().isEmpty()
-                                    && !drop.lsn().isBefore(stretch.from())
-                                    && drop.lsn().isBefore(stretch.end()))
+                            .filter(drop -> !drop.tables().isEmpty() && stretch.contains(drop.lsn()))
                             .ifPresent(drops::add)));
         }
         if (drops.isEmpty()) {

@@ -64,8 +64,7 @@ final class ColumnSearch {
     private Deque<RemovedObjects> in(WalSegmentName segment, NameSources.Stretch stretch, Set<TableNames.Id> tables) {
         Deque<RemovedObjects> found = new ArrayDeque<>();
         awaitDone(log.records(segment, record -> {
-            Lsn at = record.start().lsn();
-            if (!at.isBefore(stretch.from()) && at.isBefore(stretch.end())) {
+            if (stretch.contains(record.start().lsn())) {
                 dropIn(segment, record, tables).ifPresent(found::push);
             }
         }));

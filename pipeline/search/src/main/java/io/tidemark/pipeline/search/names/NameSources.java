@@ -60,6 +60,10 @@ public final class NameSources {
             return next == null ? LogSpan.END : next.stop().lsn();
         }
 
+        boolean contains(Lsn position) {
+            return !position.isBefore(from()) && position.isBefore(end());
+        }
+
         /** Returns from where on the log is needed for names. A file of a backup is as it was at some moment during the backup. */
         public Lsn namesFrom() {
             return backup == null ? Lsn.INVALID : backup.redo();

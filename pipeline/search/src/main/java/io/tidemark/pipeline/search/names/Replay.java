@@ -49,7 +49,7 @@ record Replay(ArchivedLog log, CatalogVersions names, NameSources.Stretch stretc
                     .filter(one -> one.xid() != 0 && droppingDatabases.add(one.xid()))
                     .forEach(one -> all.add(new Found(one.lsn(), () -> Optional.of(database(segment, one)))));
         }
-        all.removeIf(one -> one.lsn().isBefore(stretch.from()) || !one.lsn().isBefore(stretch.end()));
+        all.removeIf(one -> !stretch.contains(one.lsn()));
         all.sort(Comparator.comparing(Found::lsn).reversed());
         return all.stream().flatMap(one -> one.objects().get().stream());
     }
