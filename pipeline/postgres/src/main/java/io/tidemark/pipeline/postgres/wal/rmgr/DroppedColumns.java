@@ -43,11 +43,15 @@ final class DroppedColumns {
                 .filter(ChangedRows.Message::isOfRelation)
                 .distinct()
                 .toList();
+        int[] hashes = tables.stream()
+                .mapToInt(table -> ChangedRows.hash(table.hash()))
+                .toArray();
         Set<XactData.Table> found = new LinkedHashSet<>();
         for (int i = 1; i < all.size(); i++) {
             if (all.get(i).cache() >= 0 && all.get(i).cache() == all.get(i - 1).cache()) {
-                for (ChangedRows.Message table : tables) {
-                    if (isOfNewName(all.get(i), ChangedRows.hash(table.hash()))) {
+                for (int t = 0; t < hashes.length; t++) {
+                    if (isOfNewName(all.get(i), hashes[t])) {
+                        ChangedRows.Message table = tables.get(t);
                         found.add(new XactData.Table(table.database(), Integer.toUnsignedLong(table.hash())));
                     }
                 }
