@@ -36,7 +36,8 @@ final class SummarizerSettingTest {
         assertThat(found.settings())
                 .filteredOn(setting -> setting.name().equals("summarize_wal"))
                 .hasSize(settings)
-                .allMatch(setting -> setting.value().equalsIgnoreCase("off"));
+                .allMatch(setting ->
+                        setting.line().equals(notes == 1 ? "summarize_wal = 'OFF'" : "summarize_wal = 'off'"));
         assertThat(found.notes()).hasSize(notes);
     }
 
