@@ -346,7 +346,10 @@ final class KeyPlanning {
         }
     }
 
-    /** Returns the beginning of the first segment that the server has or fetches. If the next timeline's copy of it is not archived, it takes that of the backup's own. */
+    /**
+     * Returns the beginning of the first segment that the server has or fetches. If the archive lacks that segment on the next timeline,
+     * PostgreSQL asks for it on the backup's timeline.
+     */
     private WalLocation begin() {
         WalSegmentSize size = draft.segmentSize();
         WalSegmentName first = Stream.of(

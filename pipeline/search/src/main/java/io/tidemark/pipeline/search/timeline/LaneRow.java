@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param until the end of a period; null for a single moment
  * @param brief short text for a picture. Like {@code detail}, it can contain names that users chose, so it must be escaped.
  * @param command restores this moment; empty if that is not possible
- * @param extract brings back only what was dropped; empty for other rows, or if that is not possible
+ * @param extract the {@code tidemark extract} command for a dropped table or schema; empty if the row has no such command
  */
 public record LaneRow(
         Instant at, @Nullable Instant until, Kind kind, String brief, String detail, String command, String extract) {
