@@ -17,6 +17,7 @@ import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.repository.catalog.layout.RehearsalName;
 import io.tidemark.pipeline.repository.catalog.log.LogFactsField;
+import io.tidemark.pipeline.repository.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLineWriter;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestWriter;
 import io.tidemark.pipeline.repository.catalog.rehearsal.Rehearsal;
@@ -60,6 +61,7 @@ final class EvidenceTest {
     private Path directory;
 
     private final List<String> backups = new ArrayList<>();
+    private BackupOrigin origin = BackupOrigin.STOPPED;
 
     private static Instant night(int day) {
         return FIRST.plus(Duration.ofDays(day));
@@ -113,7 +115,10 @@ final class EvidenceTest {
                 1,
                 start.plus(40).toString(),
                 start.plus(400).toString(),
-                night(day).toString())));
+                night(day).toString(),
+                origin,
+                origin == BackupOrigin.STOPPED ? null : "label",
+                null)));
         text.writeBytes(ManifestLineWriter.write(writer.footer()));
         put(
                 objects,
@@ -239,17 +244,20 @@ final class EvidenceTest {
 
     @Test
     void backupThatIsFoundDamagedAfterItsFirstRecord_isReportedAsDamagedWhenItIsGone() throws IOException {
+        // Only the backup of a running server needs archived WAL.
+        origin = BackupOrigin.PRIMARY;
         init();
-        store(0, 2);
-        run(1, 0, "expire" + RETENTION);
+        // Only an expiry that removes a backup adds to the journal.
+        store(0, 4);
+        run(3, 0, "expire" + RETENTION);
         try (Stream<Path> files = Files.walk(directory.resolve("main"))) {
             damage(files.filter(file -> file.endsWith(Wal.segment(1, 3).toString()))
                     .findFirst()
                     .orElseThrow());
         }
-        run(1, 4, "verify");
-        store(2, 5);
-        run(6, 0, "expire" + RETENTION);
+        run(3, 4, "verify");
+        store(4, 5);
+        run(8, 0, "expire" + RETENTION);
 
         assertThat(events("backup", 1, 1))
                 .singleElement()

@@ -3,8 +3,6 @@ package io.tidemark.pipeline.search.timeline;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.repository.catalog.Repository;
-import io.tidemark.pipeline.repository.catalog.damage.KnownDamage;
-import io.tidemark.pipeline.repository.catalog.damage.NeededWal;
 import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
 import io.tidemark.pipeline.repository.catalog.journal.JournalEntry;
 import io.tidemark.pipeline.repository.catalog.journal.JournalEntry.Kind;
@@ -77,7 +75,7 @@ public record PresentEvents(Repository repository, List<Inventory> systems, List
         long badBlocks = system.badBlocks(backup.label());
         String problem = system.whole().of(backup).incomplete() != null
                 ? "it is incomplete"
-                : isDamaged(system.damage(), backup)
+                : system.damage().affects(backup.label())
                         ? "it is damaged"
                         : badBlocks > 0 ? "it has " + badBlocks + " damaged blocks" : null;
         return JournalEntry.of(
@@ -87,11 +85,6 @@ public record PresentEvents(Repository repository, List<Inventory> systems, List
                 backup.backup() + ", of node " + backup.node() + " on timeline "
                         + backup.timeline().number(),
                 problem);
-    }
-
-    private static boolean isDamaged(KnownDamage damage, Header backup) {
-        return damage.affects(backup.label())
-                || damage.blocked().stream().anyMatch(span -> NeededWal.isOwn(backup, span));
     }
 
     private static Optional<JournalEntry> lost(WalGap gap) {
