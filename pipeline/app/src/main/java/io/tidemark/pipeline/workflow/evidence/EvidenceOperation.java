@@ -20,6 +20,7 @@ import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.repository.catalog.production.SystemLife;
 import io.tidemark.pipeline.repository.catalog.production.SystemLives;
 import io.tidemark.pipeline.repository.catalog.rehearsal.Rehearsals;
+import io.tidemark.pipeline.repository.catalog.view.WalView;
 import io.tidemark.pipeline.runtime.Site;
 import io.tidemark.pipeline.runtime.cluster.DataDirectorySystem;
 import io.tidemark.pipeline.search.keys.AuditedSystem;
@@ -53,8 +54,9 @@ public record EvidenceOperation(Site site, ClusterSettings cluster, Instant from
 
     private Evidence read(Repository repository) {
         Instant now = site.clock().instant();
+        List<Inventory> systems = RootInfo.of(repository).systems();
         PresentEvents present =
-                PresentEvents.of(repository, RootInfo.of(repository).systems());
+                PresentEvents.of(repository, systems.stream().map(WalView::new).toList());
         // The records of rehearsals move into the journal, so they are read first.
         List<JournalEntry> shown = new ArrayList<>(Rehearsals.entries(repository.objects(), now));
         shown.addAll(present.all());
@@ -77,7 +79,7 @@ public record EvidenceOperation(Site site, ClusterSettings cluster, Instant from
         if (journal.unreadable() > 0) {
             unknown.add(0, "Records that are corrupt or cannot be read: " + journal.unreadable() + ".");
         }
-        SystemLife production = new SystemLives(repository.objects(), present.systems())
+        SystemLife production = new SystemLives(repository.objects(), systems)
                 .production(DataDirectorySystem.inUse(site, cluster))
                 .current();
         List<AuditedSystem.Capture> captures = present.keys().stream()
@@ -95,9 +97,7 @@ public record EvidenceOperation(Site site, ClusterSettings cluster, Instant from
                         .sorted(Comparator.comparing(JournalEntry::at).thenComparing(JournalEntry::subject))
                         .toList(),
                 keys(repository, captures),
-                production == null || captures.isEmpty()
-                        ? null
-                        : plainTables(repository, present.systems(), production.system()),
+                production == null || captures.isEmpty() ? null : plainTables(repository, systems, production.system()),
                 unknown);
     }
 

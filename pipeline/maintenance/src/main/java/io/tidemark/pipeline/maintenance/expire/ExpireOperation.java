@@ -99,11 +99,10 @@ public record ExpireOperation(Site site, ClusterSettings cluster) {
                         policy(repository.name()),
                         MarkWriter.of(site),
                         mode)
-                .beforeMarks(info -> new Journaling(site, cluster)
+                .beforeMarks(views -> new Journaling(site, cluster)
                         .add(
                                 repository,
-                                () -> PresentEvents.of(repository, info.systems())
-                                        .ended()))
+                                () -> PresentEvents.of(repository, views).ended()))
                 .run(books.infoToChange(), named);
         if (!mode.isDryRun()) {
             pruneRehearsals(repository);

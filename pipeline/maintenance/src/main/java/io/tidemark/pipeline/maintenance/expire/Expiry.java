@@ -23,6 +23,7 @@ import io.tidemark.pipeline.repository.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.repository.catalog.holdings.RootInfo.State;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.repository.catalog.production.LocalSystem;
+import io.tidemark.pipeline.repository.catalog.view.WalView;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -54,7 +55,7 @@ final class Expiry {
     private final Instant now;
     private final Map<BackupLabel, Outcome> outcomes = new LinkedHashMap<>();
     private long deletedSegments;
-    private Consumer<RootInfo> beforeMarks = info -> {};
+    private Consumer<List<WalView>> beforeMarks = views -> {};
 
     /** For one run. */
     Expiry(
@@ -72,7 +73,7 @@ final class Expiry {
     }
 
     /** Lets a step run while the backups that expire now still count. A full store has no space for it until the first ones are removed. */
-    Expiry beforeMarks(Consumer<RootInfo> step) {
+    Expiry beforeMarks(Consumer<List<WalView>> step) {
         beforeMarks = step;
         return this;
     }
@@ -116,7 +117,7 @@ final class Expiry {
             sweeps.values().forEach(sweep -> sweep.giveUpInterrupted(writer, clock.cautious()));
         }
         if (!isDryRun() && most != FEW && expiresNow(plan)) {
-            beforeMarks.accept(info);
+            beforeMarks.accept(plan.views());
         }
         Map<BackupLabel, Tombstone> marks = mark(plan, most);
         // Each run puts its marks before it looks for those of others. So of two runs, at least one sees the other.

@@ -20,6 +20,7 @@ import io.tidemark.pipeline.repository.catalog.needs.DatedBackup;
 import io.tidemark.pipeline.repository.catalog.needs.WalStretch;
 import io.tidemark.pipeline.repository.catalog.production.LocalSystem;
 import io.tidemark.pipeline.repository.catalog.production.Production;
+import io.tidemark.pipeline.repository.catalog.view.WalView;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -245,5 +246,9 @@ final class ExpiryPlan {
 
     List<String> problems() {
         return problems.named();
+    }
+
+    List<WalView> views() {
+        return known.views();
     }
 }

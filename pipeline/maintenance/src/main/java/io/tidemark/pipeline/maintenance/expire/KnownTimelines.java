@@ -38,13 +38,16 @@ import reactor.core.publisher.Mono;
  * @param lines the timelines that may be production, if the newest backups need not be theirs: some timelines were in use side by side
  *     or are abandoned, or an upgrade was rolled back
  * @param models of each system that has complete backups, those that have expired included
+ * @param views of all systems, with what they have read of the index
+ *
  */
 record KnownTimelines(
         Production production,
         List<KnownTimeline> all,
         @Nullable SystemTimeline latest,
         List<KnownTimeline> lines,
-        Map<SystemIdentifier, SystemModels> models) {
+        Map<SystemIdentifier, SystemModels> models,
+        List<WalView> views) {
     static KnownTimelines of(Repository repository, RootInfo info, @Nullable LocalSystem local) {
         SystemLives lives = new SystemLives(repository.objects(), info.systems());
         Production production = Production.ignoringStranger(lives.toChoose(List.of(lives), local), local);
@@ -52,8 +55,9 @@ record KnownTimelines(
         List<KnownTimeline> lines = new ArrayList<>();
         SystemTimeline latest = null;
         Map<SystemIdentifier, SystemModels> models = new HashMap<>();
-        for (Inventory system : info.systems()) {
-            WalView reader = new WalView(system);
+        List<WalView> views = info.systems().stream().map(WalView::new).toList();
+        for (WalView reader : views) {
+            Inventory system = reader.system();
             // Only the models change the reader, or read a part of the inventory that is not read yet.
             Mono<SystemModels> modelled = sequential(
                             () -> models(system, reader).orElse(null))
@@ -80,7 +84,7 @@ record KnownTimelines(
                 lines.addAll(own);
             }
         }
-        return new KnownTimelines(production, all, latest, lines, models);
+        return new KnownTimelines(production, all, latest, lines, models, views);
     }
 
     private static Optional<SystemModels> models(Inventory system, WalView reader) {

@@ -62,7 +62,7 @@ public record GapReport(
     public static Optional<GapReport> of(Repository repository, @Nullable SystemIdentifier wanted) {
         return awaitOptional(ArchivedLog.of(repository, wanted))
                 .map(log -> of(
-                        WalView.ofCertainGaps(repository, new Inventory(repository, log.system())),
+                        new WalView(new Inventory(repository, log.system())).withCertainGaps(repository),
                         log.segmentSize(),
                         any -> true));
     }
@@ -72,9 +72,9 @@ public record GapReport(
      *
      * @param mayAsk the segments that may be asked if the index lacks them
      */
-    public static Optional<GapReport> of(Repository repository, Inventory system, Predicate<WalSegmentName> mayAsk) {
-        return Optional.ofNullable(system.segmentSize())
-                .map(size -> of(WalView.ofCertainGaps(repository, system), size, mayAsk));
+    public static Optional<GapReport> of(Repository repository, WalView view, Predicate<WalSegmentName> mayAsk) {
+        return Optional.ofNullable(view.system().segmentSize())
+                .map(size -> of(view.withCertainGaps(repository), size, mayAsk));
     }
 
     private static GapReport of(WalView view, WalSegmentSize size, Predicate<WalSegmentName> mayAsk) {

@@ -8,6 +8,7 @@ import io.tidemark.pipeline.repository.catalog.journal.JournalEntry;
 import io.tidemark.pipeline.repository.catalog.journal.JournalEntry.Kind;
 import io.tidemark.pipeline.repository.catalog.manifest.BackupKind;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.repository.catalog.view.WalView;
 import io.tidemark.pipeline.search.gaps.GapReport;
 import io.tidemark.pipeline.search.gaps.LostPeriod;
 import io.tidemark.pipeline.search.gaps.WalGap;
@@ -21,10 +22,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the events that a repository shows by itself, until an expiry deletes their traces. The methods block, and fail as the store does. */
-public record PresentEvents(Repository repository, List<Inventory> systems, List<AuditedSystem> keys) {
+public record PresentEvents(Repository repository, List<WalView> views, List<AuditedSystem> keys) {
 
-    public static PresentEvents of(Repository repository, List<Inventory> systems) {
-        return new PresentEvents(repository, systems, new KeyAudit().brief(repository, systems));
+    public static PresentEvents of(Repository repository, List<WalView> views) {
+        return new PresentEvents(
+                repository,
+                views,
+                new KeyAudit()
+                        .brief(repository, views.stream().map(WalView::system).toList()));
     }
 
     /** Returns the backups, the rotations of principal keys, and the periods that cannot be restored. */
@@ -44,11 +49,12 @@ public record PresentEvents(Repository repository, List<Inventory> systems, List
 
     private List<JournalEntry> all(Predicate<WalSegmentName> mayAsk) {
         List<JournalEntry> all = new ArrayList<>();
-        for (Inventory system : systems) {
+        for (WalView view : views) {
+            Inventory system = view.system();
             system.completeBackups().stream()
                     .filter(backup -> backup.backup() != BackupKind.EXTRA)
                     .forEach(backup -> all.add(backup(system, backup)));
-            GapReport.of(repository, system, mayAsk).stream()
+            GapReport.of(repository, view, mayAsk).stream()
                     .flatMap(report -> report.gaps().stream())
                     .forEach(gap -> lost(gap).ifPresent(all::add));
             for (LostPeriod period : LostPeriod.of(repository, system, system.damage())) {

@@ -83,11 +83,11 @@ public final class WalView {
         this.histories = system.readHistories((timeline, why) -> Unreadable.isAboutOneObject(why));
     }
 
-    /** Lists a system once more if its inventory shows a gap: a listing that runs while segments are stored can have a new one without an older one. */
-    public static WalView ofCertainGaps(Repository repository, Inventory first) {
+    /** Lists the system once more if its inventory shows a gap: a listing that runs while segments are stored can have a new one without an older one. */
+    public WalView withCertainGaps(Repository repository) {
         boolean isWhole =
-                first.timelines().stream().allMatch(timeline -> timeline.gaps().isEmpty());
-        return new WalView(isWhole ? first : new Inventory(repository, first.system()));
+                system.timelines().stream().allMatch(timeline -> timeline.gaps().isEmpty());
+        return isWhole ? this : new WalView(new Inventory(repository, system.system()));
     }
 
     /** Returns a reader of the archived segments, for a caller that knows their names. It reads neither pieces nor {@code .partial} files. */
