@@ -36,7 +36,7 @@ def faults(given: argparse.Namespace) -> list[str]:
 
 def _of_postgres(given: argparse.Namespace) -> list[str]:
     needed = {os.path.join(given.clients if name in CLIENTS else given.postgres, name): package for name, package in PROGRAMS.items()}
-    if given.pg_tde and given.scenario == "stack" and given.peer == "pgbackrest":
+    if given.pg_tde and given.scenario in ("stack", "day") and given.peer == "pgbackrest":
         needed |= {os.path.join(given.postgres, name): "" for name in WRAPPERS}
     missing = [program for program in needed if not can_run(program)]
     if not missing:

@@ -13,8 +13,9 @@ import threading
 import unittest
 from xml.etree import ElementTree
 
-from harness import chart
+from harness import chart, day
 from harness.bucket import Relay
+from harness.day_tools import Backup, lsn
 from harness.figures import Figure, alternated, paired_ratio
 from harness.measure import MemoryWatch, RunFailed, run, tree_cpu
 from harness.report import table
@@ -256,10 +257,21 @@ class Charts(unittest.TestCase):
         self.assertIn("0.75", texts)
 
 
+class Days(unittest.TestCase):
+    def test_the_worst_moment_is_the_last_one_before_a_backup_ends(self):
+        backups = [Backup("night", 0, 10), Backup("extra", 100, 150)]
+        moments = [day.Moment(str(position), position, "") for position in (20, 90, 149, 150, 240)]
+        self.assertEqual([day.wal_to_replay(moment, backups) for moment in moments], [20, 90, 149, 50, 140])
+        self.assertEqual(day.worst(moments, backups).name, "149")
+
+    def test_a_position_counts_past_four_gibibytes(self):
+        self.assertEqual(lsn("1/10") - lsn("0/FFFFFFF0"), 32)
+
+
 def run_all():
     """Runs the tests. Returns 0 if all pass."""
     suite = unittest.TestSuite()
-    for case in (Figures, Charts, Runs, Signals, Relays, Mistakes):
+    for case in (Figures, Charts, Days, Runs, Signals, Relays, Mistakes):
         suite.addTests(unittest.defaultTestLoader.loadTestsFromTestCase(case))
     said = io.StringIO()
     with contextlib.redirect_stderr(said):

@@ -59,10 +59,7 @@ class Stack:
             if self.given.predictions:
                 self._predictions(participants[0])
                 return
-            for index, (kind, number, tool) in enumerate(alternated(participants, self.given.warm_up, rounds, 0)):
-                self.turn = {"kind": kind, "round": number}
-                self._prepare(tool, index)
-                self._round(tool)
+            self._rounds(participants, rounds)
         finally:
             for data in (self.copy, self.data):
                 if os.path.exists(os.path.join(data, "postmaster.pid")):
@@ -74,6 +71,12 @@ class Stack:
             self.results.show(f"\n**{step}**, {rounds} rounds\n\n" + table(self.results.lines, step, ("s", 1)))
         if ratios := table_of_ratios(self.results.lines):
             self.results.show("\n**Time as a ratio of pgBackRest's**\n\n" + ratios)
+
+    def _rounds(self, participants: list[Participant], rounds: int) -> None:
+        for index, (kind, number, tool) in enumerate(alternated(participants, self.given.warm_up, rounds, 0)):
+            self.turn = {"kind": kind, "round": number}
+            self._prepare(tool, index)
+            self._round(tool)
 
     def _round(self, tool: Participant) -> None:
         self._back_up(tool)
@@ -173,7 +176,7 @@ class Stack:
         self._step(RESTORE, tool, tool.restore(self.copy))
         self._replay(tool, tool.name, rows)
         if isinstance(tool, PgBackRestOnStack):
-            if not self.given.no_floor:
+            if not self.given.no_floor and tool.name == "pgBackRest":
                 self._replay_alone(tool, rows)
         elif isinstance(tool, TidemarkOnStack) and not self.given.predictions:
             self._restore_and_start(tool, rows)
@@ -196,7 +199,7 @@ class Stack:
             tool.send(signal.SIGSTOP)
         open(self.hold, "w", encoding="utf-8").close()
         while len(self._waiting()) < self.given.segments - 1:
-            self.server.pgbench("-n", "-M", "prepared", "-c", "4", "-j", "1", "-t", "200", "-b", "tpcb-like", "-f", self.readings)
+            self._transactions()
         rows: str = self.server.sql(ROWS)
         self.server.sql("CHECKPOINT")
         if self._hints_after_backlog():
@@ -207,6 +210,9 @@ class Stack:
         for name in self._waiting():
             shutil.copy(os.path.join(self.data, "pg_wal", name), self.kept)
         return rows
+
+    def _transactions(self) -> None:
+        self.server.pgbench("-n", "-M", "prepared", "-c", "4", "-j", "1", "-t", "200", "-b", "tpcb-like", "-f", self.readings)
 
     def _waiting(self) -> list[str]:
         return [name.removesuffix(".ready") for name in os.listdir(self.status) if name.endswith(".ready")]
@@ -240,7 +246,7 @@ class Stack:
         shutil.copytree(self.kept, os.path.join(self.copy, "pg_wal"), dirs_exist_ok=True)
         self._replay(tool, ALONE, rows, f"test ! -e {shlex.quote(self.kept)}/%f && {tool.restore_command(self.copy)}")
 
-    def _step(self, step: str, tool: Participant, shell: str, name: str = "") -> None:
+    def _step(self, step: str, tool: Participant, shell: str, name: str = "", **facts: int) -> None:
         """Daemons and servers outlive the command, so this does not wait for the processes that it leaves behind."""
         if step not in (FULL, INCREMENTAL):
             tool.cool_down()
@@ -250,10 +256,10 @@ class Stack:
             tool.send(signal.SIGCONT)
         command(["timeout", str(self.given.limit), "sh", "-c", f"({shell}) >>{shlex.quote(tool.log)} 2>&1"], env=tool.environment, cwd=self.directory)
         wall, cpu = time.monotonic() - begun, machine_cpu() - cpu
-        line: dict[str, Any] = dict(self.turn, scenario=step, participant=name or tool.name, wall=wall, cpu=cpu, load=os.getloadavg()[0])
+        line: dict[str, Any] = dict(self.turn, scenario=step, participant=name or tool.name, wall=wall, cpu=cpu, load=os.getloadavg()[0], **facts)
         if step in (FULL, INCREMENTAL, ARCHIVE):
             line["stored"] = tool.stored() - stored
-        if step in (ARCHIVE, REPLAY):
+        if step in (ARCHIVE, REPLAY) and os.path.exists(self.kept):
             line["segments"] = len(os.listdir(self.kept))
         self.results.add(line)
         print(f"bench: {step} {line['kind']} {line['round'] + 1} {line['participant']}: wall {wall:.3f} s, CPU {cpu:.3f} s", flush=True)

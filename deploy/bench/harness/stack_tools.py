@@ -53,6 +53,11 @@ class TidemarkOnStack(TidemarkBucket):
             raise RunFailed(f"{self.name} has not used the summaries: {report['changesWhy']}")
         return {"requests": sum(one["requests"] for store in report["requests"].values() for one in store.values()), "took": report["seconds"]}
 
+    def last_label(self) -> str:
+        """Returns the label of the backup that `backup_again` has taken."""
+        with open(self.report, encoding="utf-8") as file:
+            return str(json.load(file)["label"])
+
     def archive_command(self) -> str:
         """All participants share the server, so the daemon that it starts gets this participant's settings here."""
         own = [f"{name}={value}" for name, value in self.environment.items() if name.startswith("TIDEMARK_")]
@@ -156,6 +161,13 @@ class WrappedPgBackRest(PgBackRestOnStack):
     def restore(self, target: str) -> str:
         restore: str = self._of_stanza(f"--pg1-path={target}", f"--recovery-option=restore_command={self.restore_command(target)}", "restore")
         return restore
+
+
+class UnwrappedPgBackRest(PgBackRestOnStack):
+    """It stores WAL as pg_tde has encrypted it, which it can neither check nor compress. So it can work asynchronously."""
+
+    def _place(self) -> dict[str, str]:
+        return super()._place() | {"archive-header-check": "n", "compress-type": "none"}
 
 
 class BarmanCloud(Tool):

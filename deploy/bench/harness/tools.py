@@ -118,7 +118,7 @@ class Tidemark(Tool):
         lines += [f"  format: {self.backup_format}"] if self.backup_format > 1 else []  # older builds do not know the setting
         with open(self.configuration, "w", encoding="utf-8") as file:
             file.write("\n".join(lines) + "\n")
-        self.sockets = sockets
+        self.sockets, self.root = sockets, root
 
     def _place(self):
         return [f'  local: {{ directory: "{self.repository}" }}']
