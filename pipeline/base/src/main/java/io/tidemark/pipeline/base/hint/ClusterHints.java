@@ -3,7 +3,7 @@ package io.tidemark.pipeline.base.hint;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,12 +48,17 @@ public record ClusterHints(List<String> options) {
 
     /** Returns the message with complete commands. */
     public String in(String text) {
-        return mayChange(text) ? rendered(text, command -> completed(command).toString()) : text;
+        if (!mayChange(text)) {
+            return text;
+        }
+        StringBuilder result = new StringBuilder();
+        split(text, result::append, command -> result.append(completed(command)));
+        return result.toString();
     }
 
-    /** Does the same for a page, where commands have no backticks. */
-    public String onPage(String text) {
-        return rendered(text, this::line);
+    /** Does the same for a page, which gets the words and the commands in turn. The commands have no backticks. */
+    public void onPage(String text, Consumer<String> words, Consumer<String> commands) {
+        split(text, words, command -> commands.accept(line(command)));
     }
 
     private ShownCommand completed(ShownCommand command) {
@@ -65,20 +70,21 @@ public record ClusterHints(List<String> options) {
     }
 
     /** Text in double quotes is the user's, such as the name of a table, and stays as it is. */
-    private static String rendered(String text, Function<ShownCommand, String> form) {
-        StringBuilder result = new StringBuilder();
+    private static void split(String text, Consumer<String> words, Consumer<ShownCommand> commands) {
+        int from = 0;
         int at = 0;
         while (at < text.length()) {
             int end = text.startsWith(ShownCommand.OPENING, at) ? endOfCommand(text, at) : -1;
             if (end > 0) {
-                result.append(form.apply(ShownCommand.read(text.substring(at, end))));
+                words.accept(text.substring(from, at));
+                commands.accept(ShownCommand.read(text.substring(at, end)));
+                from = end;
             } else {
                 end = text.charAt(at) == '"' ? endOfName(text, at) : at + 1;
-                result.append(text, at, end);
             }
             at = end;
         }
-        return result.toString();
+        words.accept(text.substring(from));
     }
 
     /** Returns the position behind the closing backtick, or -1. A backtick in quotes belongs to a word. */

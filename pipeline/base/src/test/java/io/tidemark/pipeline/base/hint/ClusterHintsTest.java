@@ -3,6 +3,8 @@ package io.tidemark.pipeline.base.hint;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -81,10 +83,13 @@ final class ClusterHintsTest {
         ShownCommand command = ShownCommand.of("restore", "--name", word);
 
         assertThat(ShownCommand.read(command.toString())).isEqualTo(command);
-        assertThat(SALES.onPage("run " + command + " now"))
-                .isEqualTo("run "
-                        + ShownCommand.of("restore", "--cluster", "sales", "--name", word)
-                                .line()
-                        + " now");
+        List<String> parts = new ArrayList<>();
+        SALES.onPage("run " + command + " now", parts::add, parts::add);
+        assertThat(parts)
+                .containsExactly(
+                        "run ",
+                        ShownCommand.of("restore", "--cluster", "sales", "--name", word)
+                                .line(),
+                        " now");
     }
 }

@@ -102,7 +102,13 @@ final class MapSection {
 
     /** Writes a paragraph that may name a command. */
     private void say(String message, String style) {
-        out.element("p", repository.hints().onPage(message), "class", style);
+        out.open("p", "class", style);
+        sentence(message);
+        out.close();
+    }
+
+    private void sentence(String text) {
+        repository.hints().onPage(text, out::text, command -> out.element("code", command));
     }
 
     /**
@@ -172,7 +178,7 @@ final class MapSection {
                                 + HostTime.spaced(points.get(points.size() - 1).at()));
         Rehearsal last = map.rehearsals().last();
         if (last == null) {
-            fact("Last rehearsal", "none", repository.hints().onPage("run `tidemark rehearse`"));
+            fact("Last rehearsal", "none", "run `tidemark rehearse`");
         } else {
             fact("Last rehearsal", map, last.finished(), last.passed() ? last.verdict() : "FAILED");
         }
@@ -199,13 +205,9 @@ final class MapSection {
     }
 
     private void fact(String name, String value, String more) {
-        out.open("div")
-                .element("dt", name)
-                .open("dd")
-                .element("strong", value)
-                .element("span", more)
-                .close()
-                .close();
+        out.open("div").element("dt", name).open("dd").element("strong", value).open("span");
+        sentence(more);
+        out.close().close().close();
     }
 
     private void legend() {

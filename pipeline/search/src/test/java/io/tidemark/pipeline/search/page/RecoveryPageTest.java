@@ -208,6 +208,26 @@ final class RecoveryPageTest {
                         "Damaged: a &lt;i&gt;pack is corrupt");
     }
 
+    /** Only in such an element does the browser keep an option in one line, and break a long path. */
+    @Test
+    void commandInASentence_isCode() throws Exception {
+        RecoveryMap map = SampleMap.of("shop", List.of()).map();
+        RecoveryMap damaged = new RecoveryMap(
+                map.at(),
+                map.lanes(),
+                List.of(),
+                Map.of(),
+                new Rehearsals(null, null, map.at()),
+                List.of("a pack"),
+                map.production(),
+                map.window());
+
+        Document page = parsed(RecoveryPage.file(
+                List.of(new RepositoryMap("shop", "s3", ClusterHints.of(null, "shop", 2), damaged, null))));
+
+        assertThat(texts(page, "code")).contains("tidemark rehearse --cluster shop", "tidemark verify --cluster shop");
+    }
+
     @Test
     void restorePointsOfCheck_areNotDrawn() {
         RepositoryMap map = SampleMap.of(
