@@ -240,7 +240,7 @@ final class ManualHost implements AutoCloseable {
 
     /** Returns the label of the oldest backup. */
     String oldestBackup() {
-        return run("find /backup/tidemark/main -mindepth 3 -maxdepth 3 -path '*/backup/2*Z-*' -printf '%f\\n' | sort | head -1")
+        return run("find /backup/tidemark/main -mindepth 3 -maxdepth 3 -path '*backup/2*Z-*' -printf '%f\\n' | sort | head -1")
                 .output()
                 .strip();
     }
