@@ -15,12 +15,12 @@ import java.util.stream.Collectors;
 
 /**
  * Runs the {@code console} blocks of a page, and compares each command's output with the page. Figures may differ, and lines may be broken in other
- * places. A line {@code …} stands for any text, and log lines about progress are left out. A command must end with 0, unless its comment says {@code ends with N}.
+ * places. A line {@code …} stands for any text, and lines about progress are left out. A command must end with 0, unless its comment says {@code ends with N}.
  */
 final class ShownRun {
     private static final Pattern EXIT = Pattern.compile("ends with (\\d+)");
     private static final Pattern PROGRAMS = Pattern.compile("/usr/lib/postgresql/(\\d+)");
-    private static final Pattern PROGRESS = Pattern.compile("(?m)^\\S+Z INFO .*\n");
+    private static final Pattern PROGRESS = Pattern.compile("(?m)^(\\S+Z INFO |tidemark: [a-z ]+: \\d+ %, ).*\n");
     private static final Pattern SHEET = Pattern.compile("(?m)^root +([0-9a-f]{32})");
     private static final Pattern ROOT = Pattern.compile("(?<=root=)[0-9a-f]{32}");
 
