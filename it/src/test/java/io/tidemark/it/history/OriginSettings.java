@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -82,9 +83,17 @@ final class OriginSettings {
                 .forEach(label -> backedUp(label, data));
     }
 
-    /** Notes the settings of a cluster that a restore is about to replace. They count in place of the backup's. */
+    /**
+     * Notes the settings of a cluster that a restore is about to replace. They count in place of the backup's. If its directory is lost, the
+     * newest ones are those of the cluster that the last restore has renamed.
+     */
     void noteTodays(Path data) throws IOException {
-        today = Written.in(data);
+        try (Stream<Path> siblings = Files.list(data.getParent())) {
+            today = Written.in(siblings.filter(
+                            one -> Files.notExists(data) && one.toString().startsWith(data + ".old-"))
+                    .max(Comparator.naturalOrder())
+                    .orElse(data));
+        }
     }
 
     /** @param words the options of the restore that has written this directory */
