@@ -64,6 +64,11 @@ public record SummarizerSetting(List<ServerSetting> settings, List<String> notes
      */
     public static SummarizerSetting of(int postgres, Recovery recovery, List<String> configuration, Known files) {
         String value = AutoConf.line(NAME, configuration).map(AutoConf::value).orElse(null);
+        Optional<String> later = AutoConf.line(LATER, configuration).map(AutoConf::value);
+        if (later.isPresent() && PAUSED.value().equals(value)) {
+            // The backup was taken during the pause of an earlier restore.
+            return paused(later.get());
+        }
         boolean isOn = value != null && !OFF.contains(value.toLowerCase(Locale.ROOT));
         boolean mayGetStuck =
                 recovery == Recovery.STOPS_THE_SUMMARIZER && (value != null || files == Known.SOME_UNKNOWN);
@@ -73,11 +78,15 @@ public record SummarizerSetting(List<ServerSetting> settings, List<String> notes
 
         return value != null && !isOn
                 ? new SummarizerSetting(List.of(new ServerSetting(NAME, value)), List.of())
-                : new SummarizerSetting(
-                        List.of(PAUSED, new ServerSetting(LATER, isOn ? "on" : "reset")),
-                        List.of(
-                                "summarize_wal is off for this recovery. Tidemark's daemon switches it on again when pg_wal has only segments of"
-                                        + " the server's new timeline, which " + LATER + " tells it"));
+                : paused(isOn ? "on" : "reset");
+    }
+
+    private static SummarizerSetting paused(String later) {
+        return new SummarizerSetting(
+                List.of(PAUSED, new ServerSetting(LATER, later)),
+                List.of(
+                        "summarize_wal is off for this recovery. Tidemark's daemon switches it on again when pg_wal has only segments of"
+                                + " the server's new timeline, which " + LATER + " tells it"));
     }
 
     /** Ends the pause in a running server if that is safe, and returns whether it has. Blocks. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** When a restore switches the WAL summarizer off. */
 final class SummarizerSettingTest {
@@ -56,5 +57,17 @@ final class SummarizerSettingTest {
         assertThat(SummarizerSetting.afterThePause(file))
                 .endsWith(lastLine + "\n")
                 .startsWith("work_mem");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void pauseThatTheBackupHas_goesOn_andIsNamed(SummarizerSetting.Recovery recovery) {
+        List<String> lines = List.of("summarize_wal = 'OFF'", "tidemark.summarize_wal_later = 'on'");
+
+        SummarizerSetting found = SummarizerSetting.of(
+                17, recovery, List.of(String.join("\n", lines)), SummarizerSetting.Known.ALL_KNOWN);
+
+        assertThat(found.settings()).map(setting -> setting.line()).isEqualTo(lines);
+        assertThat(found.notes()).hasSize(1);
     }
 }
