@@ -91,7 +91,9 @@ class Day(Opening):
 
     def _work(self, ours: ObjectiveTidemark, peers: list[PgBackRestOnStack]) -> list[Moment]:
         """Writes the day's WAL at an even rate. The work waits for pgBackRest's backups, but not for the service's."""
-        ours.keep(self.given.rto)
+        rto = ours.shortest_seconds() + self.given.margin
+        print(f"bench: the day begins, with an RTO of {rto} s", flush=True)
+        ours.keep(rto)
         first, begun, followed = self._wal_bytes(), time.monotonic(), 0
         moments: list[Moment] = []
         for number in itertools.count():
@@ -110,7 +112,7 @@ class Day(Opening):
         self.server.archived()
         extras = [one for one in ours.backups() if one.is_extra]
         cost = {"count": len(extras), "seconds": sum(one.seconds for one in extras), "stored": sum(one.stored for one in extras)}
-        self.results.add(dict(self.turn, scenario=EXTRAS, participant=OURS, wal=written, day=time.monotonic() - begun, **cost))
+        self.results.add(dict(self.turn, scenario=EXTRAS, participant=OURS, rto=rto, wal=written, day=time.monotonic() - begun, **cost))
         return moments
 
     def _worst_moments(self, ours: ObjectiveTidemark, backups: list[Backup], peers: list[PgBackRestOnStack], moments: list[Moment]) -> None:
@@ -126,17 +128,17 @@ class Day(Opening):
 
     def _open_ours(self, step: str, ours: ObjectiveTidemark, name: str, moment: Moment, backup: Backup) -> None:
         option = INSTANT if name == OURS_INSTANT else ""
-        self._open(step, ours, name, f"{self._restore(ours, option)} --name {moment.name} --backup {backup.label}", moment, backup)
+        self._empty_copy()
+        restore = f"{self._restore(ours, option)} --name {moment.name} --backup {backup.label}"
+        self._first_write(step, ours, name, restore, wal=moment.position - backup.start)
+        self._check_and_stop(ours, moment.rows)
 
     def _open_theirs(self, peer: PgBackRestOnStack, name: str, moment: Moment, backup: Backup) -> None:
         restore = f"{peer.restore(self.copy)} --type=name --target={moment.name} --target-action=promote --set={backup.label}"
         start = self._opening_command(["-k", self.server.sockets, "-p", str(PORT + 1)])
-        self._open(FIRST_WRITE, peer, name, f"{restore} && {start}", moment, backup)
-
-    def _open(self, step: str, tool: Participant, name: str, shell: str, moment: Moment, backup: Backup) -> None:
         self._empty_copy()
-        self._step(step, tool, f"{shell} && {self._write()}", name, wal=moment.position - backup.start)
-        self._check_and_stop(tool, moment.rows)
+        self._step(FIRST_WRITE, peer, f"{restore} && {start} && {self._write()}", name, wal=moment.position - backup.start)
+        self._check_and_stop(peer, moment.rows)
 
     def _report(self, peers: list[str]) -> None:
         def values(step: str, name: str, key: str = "wall") -> dict[int, float]:
@@ -151,7 +153,7 @@ class Day(Opening):
         if peers:
             self.results.show("\n**The worst moment of each**\n\n" + "\n".join(rows))
         times = values(AT_RANDOM, OURS_INSTANT).values()
-        self.results.show(f"\nThe objective was {self.given.rto} s. Random moments took " + ", ".join(f"{one:.1f} s" for one in times) + ".")
         cost = next(line for line in self.results.lines if line["scenario"] == EXTRAS)
+        self.results.show(f"\nThe objective was {cost['rto']} s. Random moments took " + ", ".join(f"{one:.1f} s" for one in times) + ".")
         self.results.show(f"The day had {cost['wal'] >> 20} MiB of WAL in {cost['day']:.0f} s. "
                           f"{cost['count']} extra backups took {cost['seconds']:.0f} s, and stored {cost['stored'] >> 20} MiB.")

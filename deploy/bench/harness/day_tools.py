@@ -3,9 +3,11 @@
 import dataclasses
 import datetime
 import json
+import re
 from typing import Any
 
 from .keyserver import Certificates
+from .measure import RunFailed
 from .server import command
 from .stack_tools import CHANGES, PgBackRestOnStack, TidemarkOnStack
 
@@ -43,6 +45,14 @@ class ObjectiveTidemark(TidemarkOnStack):
 
     def _rules(self) -> list[str]:
         return [*super()._rules(), *self.objectives]
+
+    def shortest_seconds(self) -> int:
+        """Returns the estimate for a recovery right after a backup. The service takes no extra backup for a shorter RTO."""
+        said = self._run(["--config", self.configuration, "--set", "cluster.bench.objectives.rto=1s", "info"])
+        found = re.search(r"by the files alone: .* about (?:([0-9]+) min ?)?(?:([0-9]+) s)?", said)
+        if not found:
+            raise RunFailed(f"info has no estimate:\n{said}")
+        return 60 * int(found[1] or 0) + int(found[2] or 0)
 
     def keep(self, seconds: int) -> None:
         """Starts the service with this RTO. The day is squeezed into minutes, so extra backups may take all the time."""

@@ -30,7 +30,7 @@ def _peak_kib(process: int) -> int:
 class Opening(Stack):
     """Each participant takes one full backup, and archives the WAL after it."""
 
-    steps = (FIRST_WRITE, ALL_FILES)
+    steps: tuple[str, ...] = (FIRST_WRITE, ALL_FILES)
 
     def _round(self, tool: Participant) -> None:
         self.server.sql("CHECKPOINT; SELECT pg_switch_wal()")
@@ -60,11 +60,20 @@ class Opening(Stack):
     def _restore(self, tool: TidemarkOnStack, option: str) -> str:
         return f"{tool.restore(self.copy)}{option} " + shlex.join(["--start", "--pg-bin", self.given.postgres, "--port", str(PORT + 1)])
 
+    def _first_write(self, step: str, tool: TidemarkOnStack, name: str, restore: str, **facts: int) -> None:
+        """An application writes as soon as the server lets it in. The command ends later, because it also tries each database."""
+        ended, signal_file = (shlex.quote(one) for one in (os.path.join(self.directory, "exit-code"), os.path.join(self.copy, "recovery.signal")))
+        promoted = f"[ -e {shlex.quote(self.copy)}/postmaster.pid ] && [ ! -e {signal_file} ]"
+        write = f"until {promoted} && {self._write()}; do [ ! -s {ended} ] || exec {self._write()}; sleep 0.05; done"
+        self._step(step, tool, f"rm -f {ended}; {{ {restore}; echo $? >{ended}; }} & {write}", name, **facts)
+        wait = f'until [ -s {ended} ]; do sleep 0.1; done; [ "$(cat {ended})" = 0 ] || {{ tail {shlex.quote(tool.log)}; exit 1; }}'
+        command(["timeout", str(self.given.limit), "sh", "-c", wait])
+
     def _without_clients(self, tool: TidemarkOnStack, option: str, rows: str) -> None:
         """The time for all files is that of the ordinary restore's own report, or that of the filling's background work."""
         self._empty_copy()
         report = os.path.join(self.directory, "restore.json")
-        self._step(FIRST_WRITE, tool, f"{self._restore(tool, option)} --json >{shlex.quote(report)} && {self._write()}", tool.name + option)
+        self._first_write(FIRST_WRITE, tool, tool.name + option, f"{self._restore(tool, option)} --json >{shlex.quote(report)}")
         if option:
             begun = self._start_of_filling()
             largest = self._await_filling()
