@@ -54,7 +54,7 @@ final class ScatteredPagesTest {
             }
             Cluster.archiveEverything(session);
 
-            // With the small ranges, each chunk has a request of its own.
+            // With the small ranges, the file has more windows than are in memory at a time.
 
             for (String range : new String[] {"8MiB", "1MiB"}) {
                 PostgresServer copy = cluster.restore("copy-" + range, "--set=restore.range-size=" + range);

@@ -25,7 +25,7 @@ final class DirectWriter implements AutoCloseable {
     static final int BLOCK_BYTES = 4096;
 
     /** For shorter parts, waiting for the disk takes longer than the page cache. */
-    private static final int LEAST_BYTES = 128 << 10;
+    static final int LEAST_BYTES = 128 << 10;
 
     private final SecureDirectoryStream<Path> parent;
     private final Path name;

@@ -54,6 +54,7 @@ public final class FileRestorer {
     private final ChunkMemory memory = ChunkMemory.outsideHeap();
     private final ChunkMemory arrays = ChunkMemory.arrays();
     private final PresentPages present;
+    private final FileWindows windows;
     private final RangeReading reading;
     private final int blockSize;
     private final Supplier<PageDigests> pageDigests;
@@ -78,6 +79,7 @@ public final class FileRestorer {
         this.reading = reading;
         this.blockSize = blockSize;
         this.present = new PresentPages(blockSize, pageDigests, memory, cpu, files);
+        this.windows = new FileWindows(reading, files);
         this.pageDigests = pageDigests;
         this.cpu = cpu;
         this.files = files;
@@ -98,7 +100,13 @@ public final class FileRestorer {
                         change -> Mono.usingWhen(
                                         Mono.fromCallable(() -> into.reuse(path, file.size())),
                                         open -> missing(parts, change, open)
-                                                .flatMap(missing -> write(file, missing, change, open))
+                                                .flatMap(missing -> FileWindows.suits(missing, file.size())
+                                                        ? windows.write(
+                                                                missing,
+                                                                file.size(),
+                                                                (some, sink) -> write(file, some, change, sink),
+                                                                open)
+                                                        : write(file, missing, change, open))
                                                 .then(onFiles(() -> open.settle(file.mode(), file.modified()))),
                                         open -> onFiles(open::close),
                                         (open, error) -> onFiles(open::close),

@@ -20,7 +20,7 @@ public final class ReadingTurns {
     }
 
     /** Waits for a turn, does the work, and gives the turn back, however the work ends. */
-    <T> Mono<T> during(Supplier<Mono<T>> work) {
+    public <T> Mono<T> during(Supplier<Mono<T>> work) {
         return Mono.usingWhen(turn(), got -> work.get(), got -> Mono.fromRunnable(this::pass));
     }
 
