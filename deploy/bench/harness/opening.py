@@ -86,7 +86,7 @@ class Opening(Stack):
         self._check_and_stop(tool, rows)
 
     def _start_of_filling(self) -> float:
-        """The background work begins when recovery has ended, which writes the history file, or at the latest 30 seconds after the mount."""
+        """The background work begins soon after the end of recovery, which writes the history file, or at the latest 30 seconds after the mount."""
         ended, started = (os.path.getmtime(os.path.join(self.copy, name)) for name in ("pg_wal/00000002.history", "postmaster.opts"))
         return min(ended, started + LONGEST_WAIT_FOR_REPLAY)
 

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.restore.filling;
 import static io.tidemark.pipeline.base.control.Await.awaitDone;
 import static io.tidemark.pipeline.base.control.Await.sequential;
 
+import io.tidemark.pipeline.restore.files.RestoredPaths;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -14,14 +15,14 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /**
- * Delivers the pages of a replay from the process of the restore, whose code is compiled already. The filler that stays starts when the replay has
- * ended, when this one fails, or when this process is gone. It takes over when it has opened the backup, so no read waits for its start.
+ * Delivers the pages of a replay from the process of the restore, whose code is compiled already. The filler that stays starts when the server is
+ * open, when this one fails, or when this process is gone. It takes over when it has opened the backup, so no read waits for its start.
  */
 public final class EarlyFiller implements AutoCloseable {
 
     /** The working directory is that of the filling. The first argument is this process. */
-    private static final String WAIT =
-            "while [ -e early-filler ] && [ -e ../recovery.signal ] && [ -d \"/proc/$0\" ]; do sleep 0.1; done; exec \"$@\"";
+    private static final String WAIT = "while [ -e early-filler ] && { [ -e ../recovery.signal ] || [ -e ../"
+            + RestoredPaths.START + " ]; } && [ -d \"/proc/$0\" ]; do sleep 0.1; done; exec \"$@\"";
 
     private static final Duration FOR_THE_NEXT = Duration.ofSeconds(15);
 

@@ -35,7 +35,7 @@ record FillerRun(Site site, FillingDirectory filling, Function<FillingRecord, Fi
     void run() throws IOException {
         try {
             FillingRecord record = filling.record();
-            fill(record, claims -> claims.claimInAll(record.claim(), filling.dataDirectory()));
+            fill(record, Filler.Turn.LASTING, claims -> claims.claimInAll(record.claim(), filling.dataDirectory()));
         } catch (TidemarkException failure) {
             // The cause of an outage is saved already, and says more than this failure.
             FillingTrouble known = filling.trouble();
@@ -47,10 +47,10 @@ record FillerRun(Site site, FillingDirectory filling, Function<FillingRecord, Fi
 
     /** Only delivers, and leaves the claims and the status to a filler that comes later. Blocks. */
     void deliver() throws IOException {
-        fill(filling.record(), claims -> {});
+        fill(filling.record(), Filler.Turn.EARLY, claims -> {});
     }
 
-    private void fill(FillingRecord record, Consumer<FillingClaims> claiming) throws IOException {
+    private void fill(FillingRecord record, Filler.Turn turn, Consumer<FillingClaims> claiming) throws IOException {
         FillingClaims claims = repositories.apply(record);
         Site configured = claims.site();
         List<Repository> opened = new CopyOnWriteArrayList<>();
@@ -79,7 +79,7 @@ record FillerRun(Site site, FillingDirectory filling, Function<FillingRecord, Fi
                                 return true;
                             }),
                             sequential(() -> {
-                                filler.run();
+                                filler.run(turn);
                                 return true;
                             }))
                     .onErrorMap(FirstFailure::of));

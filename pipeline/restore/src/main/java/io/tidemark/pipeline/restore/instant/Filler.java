@@ -17,6 +17,7 @@ import io.tidemark.pipeline.restore.request.RestoreSource;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -37,7 +38,7 @@ public final class Filler {
     private static final int RANGE_BYTES = 32 << 20;
 
     private static final Duration TICK = Duration.ofMillis(100);
-    /** The background work leaves the processors to a replay, but not to a long one. */
+    /** The background work leaves the processors to a recovery, but not to a long one. */
     private static final Duration LONGEST_WAIT_FOR_REPLAY = Duration.ofSeconds(30);
     /** After this time without a repository the filler ends. The next one reads the configuration and the certificates again. */
     private static final Duration LONGEST_OUTAGE = Duration.ofMinutes(2);
@@ -80,8 +81,16 @@ public final class Filler {
         });
     }
 
+    /** What the background work waits for. */
+    public enum Turn {
+        /** It waits until the server is open. */
+        LASTING,
+        /** The next filler starts at that moment, and gets the processors. So this one works only beside a long recovery. */
+        EARLY
+    }
+
     /** Returns when all pages are here, and the real directory is in its place. Blocks. */
-    public void run() throws IOException {
+    public void run(Turn turn) throws IOException {
         try (sources;
                 channel) {
             awaitDone(Mono.firstWithSignal(
@@ -97,7 +106,7 @@ public final class Filler {
                             .timeout(LONGEST_START, Mono.empty(), means.files())
                             .then(sequential(this::listen))
                             .then(),
-                    sequential(this::fillAll).then(Mono.never())));
+                    sequential(() -> fillAll(turn)).then(Mono.never())));
         } catch (UncheckedIOException gone) {
             // The file system ends by itself once it is unmounted.
             if (!directory.isFilled()) {
@@ -129,12 +138,12 @@ public final class Filler {
         return true;
     }
 
-    private boolean fillAll() throws IOException {
+    private boolean fillAll(Turn turn) throws IOException {
         while (directory.record().mode() != FillingRecord.Mode.ALL) {
             pause(AFTER_OUTAGE);
         }
         for (long ticks = LONGEST_WAIT_FOR_REPLAY.toMillis() / TICK.toMillis();
-                ticks > 0 && Files.exists(RestoredPaths.RECOVERY_SIGNAL.under(directory.dataDirectory()));
+                ticks > 0 && (turn == Turn.EARLY || isClosed());
                 ticks--) {
             pause(TICK);
         }
@@ -180,6 +189,13 @@ public final class Filler {
                 pause(outcome instanceof PageSources.Damaged ? Duration.ZERO : AFTER_OUTAGE);
             }
         }
+    }
+
+    /** After the replay, clients still wait for a checkpoint, and for the restore to open the server. */
+    private boolean isClosed() {
+        Path data = directory.dataDirectory();
+        return Files.exists(RestoredPaths.RECOVERY_SIGNAL.under(data))
+                || Files.exists(data.resolve(RestoredPaths.START));
     }
 
     private void pause(Duration time) {
