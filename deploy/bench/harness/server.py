@@ -15,7 +15,7 @@ from harness.measure import signals_held, tree_cpu
 PROGRAMS = {"initdb": "postgresql-15", "pg_ctl": "postgresql-15", "pgbench": "postgresql-15", "psql": "postgresql-client-15"}
 CLIENTS = ("pgbench", "psql")
 USER = "bench"
-PORT = 54329
+PORT = 25432  # below the ports that the kernel gives to outgoing connections
 
 SETTINGS = """
 listen_addresses = ''
