@@ -56,7 +56,7 @@ class TidemarkOnStack(TidemarkBucket):
     def last_label(self) -> str:
         """Returns the label of the backup that `backup_again` has taken."""
         with open(self.report, encoding="utf-8") as file:
-            return str(json.load(file)["label"])
+            return str(json.load(file)["backup"])
 
     def archive_command(self) -> str:
         """All participants share the server, so the daemon that it starts gets this participant's settings here."""
