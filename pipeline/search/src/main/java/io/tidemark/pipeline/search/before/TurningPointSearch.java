@@ -174,7 +174,8 @@ public final class TurningPointSearch {
                 .stream()
                 .filter(path -> timeline == null || path.timeline().equals(timeline))
                 .findFirst()
-                .map(path -> new TurningPointSearch(repository, log, path, inventory, server, cpu));
+                .map(path -> new TurningPointSearch(
+                        repository, log.withLongPrepared(List.of(path.spans())), path, inventory, server, cpu));
     }
 
     TurningPoint find(UndoneStatement statement, Candidates.Choice choice) {

@@ -93,7 +93,9 @@ public final class LogSearch {
 
     /** For a caller that has an inventory of the same system already. */
     public static LogSearch of(ArchivedLog log, Inventory inventory) {
-        return new LogSearch(log, inventory, ArchivedPath.all(log, inventory, new WalEnds(log).spans(null)));
+        List<ArchivedPath> paths = ArchivedPath.all(log, inventory, new WalEnds(log).spans(null));
+        return new LogSearch(
+                log.withLongPrepared(paths.stream().map(ArchivedPath::spans).toList()), inventory, paths);
     }
 
     /** Does the same for a caller that has listed all WAL, which spares the requests for the ends of timelines and for expired segments. */

@@ -10,6 +10,7 @@ import io.tidemark.crypto.postgres.WalLocation;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.postgres.wal.MadeNames;
 import io.tidemark.pipeline.postgres.wal.MadeWal;
+import io.tidemark.pipeline.postgres.wal.log.LogFacts;
 import io.tidemark.pipeline.repository.catalog.layout.Node;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.repository.catalog.log.MadeArchive;
@@ -23,6 +24,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -52,6 +54,45 @@ final class LogSearchTest {
                 wal.switched();
             }
         }
+    }
+
+    @Test
+    void longCommitPrepared_thatAnEarlierReleaseLeftOut_isFoundByItsPrepare() {
+        MadeWal wal = MadeWal.ofDefaults();
+        wal.commit(700, NOON);
+        wal.record(1, 0x10, 701, new byte[1_200_000]);
+        wal.switched();
+        wal.restorePoint("between", NOON);
+        wal.switched();
+        wal.longCommitPrepared(701, NOON.plusSeconds(60), 300_000);
+        wal.switched();
+        archive.putInspected(wal, LogSearchTest::asOfEarlierRelease);
+
+        assertThat(search().reach().to()).isEqualTo(NOON.plusSeconds(60));
+    }
+
+    /** Only the first segment keeps its commit. It has the sign that a large transaction leaves, and the one of the long commit has none. */
+    private static LogFacts asOfEarlierRelease(LogFacts facts) {
+        boolean prepares = facts.transactions().stream().anyMatch(one -> one.bytes() > 1 << 20);
+        return new LogFacts(
+                facts.records(),
+                prepares ? facts.xids() : null,
+                prepares ? facts.ends() : null,
+                null,
+                facts.restorePoints(),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                facts.transactions(),
+                List.of(),
+                prepares
+                        ? Set.of(LogFacts.Part.UNSEEN_ENDS, LogFacts.Part.LONG_ENDS)
+                        : Set.of(LogFacts.Part.UNSEEN_ENDS),
+                facts.changed(),
+                null);
     }
 
     private LogSearch search() {

@@ -99,6 +99,8 @@ public record LogFacts(
         LONG_RECORD,
         /** An earlier release has left out long commits and aborts, and there are signs of one. */
         LONG_ENDS,
+        /** A PREPARE TRANSACTION of more than 1 MiB may begin here. An earlier release may have left out the end of that transaction. */
+        LONG_PREPARE,
         /**
          * An end may be missing although nothing points to it. The header of the last record continues in the next segment, or an earlier
          * release has left out long records: COMMIT PREPARED then leaves no sign.

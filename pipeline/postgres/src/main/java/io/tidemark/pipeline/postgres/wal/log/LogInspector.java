@@ -8,6 +8,7 @@ import io.tidemark.pipeline.postgres.wal.RowChange;
 import io.tidemark.pipeline.postgres.wal.Seam;
 import io.tidemark.pipeline.postgres.wal.SegmentReport;
 import io.tidemark.pipeline.postgres.wal.SelectiveReading;
+import io.tidemark.pipeline.postgres.wal.WalReader;
 import io.tidemark.pipeline.postgres.wal.WalRecord;
 import io.tidemark.pipeline.postgres.wal.XactOperation;
 import io.tidemark.pipeline.postgres.wal.heap.CatalogChange;
@@ -67,6 +68,7 @@ public final class LogInspector implements SelectiveReading {
     private final Set<Part> cut = EnumSet.noneOf(Part.class);
     private long records;
     private boolean switched;
+    private boolean prepares;
     private LogFacts.@Nullable Ends ends;
     private LogFacts.@Nullable XidRange xids;
     private LogFacts.@Nullable Parameters parameters;
@@ -94,6 +96,7 @@ public final class LogInspector implements SelectiveReading {
     @Override
     public Wanted wants(int resourceManager, int operation) {
         switched |= resourceManager == RmgrId.XLOG.number() && operation == SWITCH;
+        prepares = XactOperation.of(resourceManager, operation) == XactOperation.PREPARE;
         Wanted wanted = RecordsWithFacts.wanted(resourceManager, operation);
         return wanted == Wanted.NAMES
                         && cut.contains(Part.NAMES)
@@ -117,6 +120,9 @@ public final class LogInspector implements SelectiveReading {
     @Override
     public void passed(long xid, int totalLength) {
         records++;
+        if (prepares && totalLength > WalReader.MAIN_DATA_BYTES) {
+            cut.add(Part.LONG_PREPARE);
+        }
         if (xid != 0) {
             seen(xid);
             transactions.wrote(xid, totalLength);
@@ -138,6 +144,9 @@ public final class LogInspector implements SelectiveReading {
     @Override
     public void goesOnUnknown(long xid, int totalLength) {
         cut.add(totalLength > LONG_RECORD_BYTES ? Part.LONG_RECORD : Part.UNSEEN_ENDS);
+        if (totalLength > WalReader.MAIN_DATA_BYTES) {
+            cut.add(Part.LONG_PREPARE);
+        }
         if (xid != 0) {
             for (RowChange.Kind kind : RowChange.Kind.values()) {
                 changed.add(kind, 0);

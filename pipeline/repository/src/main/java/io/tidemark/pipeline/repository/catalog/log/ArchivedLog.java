@@ -62,6 +62,7 @@ public final class ArchivedLog {
     private final Inspections inspections;
     private final Predicate<WalSegmentName> listed;
     private final Predicate<WalSegmentName> asked;
+    private final LongPrepared prepared;
     private final NavigableMap<WalSegmentName, Throwable> unreadable = new ConcurrentSkipListMap<>();
 
     /** For a caller that has not listed the WAL. A search then lists the directories that the index describes. */
@@ -78,13 +79,16 @@ public final class ArchivedLog {
         this.inspections = new Inspections(this, segments, Uninspected.READ);
         this.listed = any -> true;
         this.asked = any -> true;
+        this.prepared = LongPrepared.NONE;
     }
 
     private ArchivedLog(
             ArchivedLog all,
             Uninspected uninspected,
             Predicate<WalSegmentName> listed,
-            Predicate<WalSegmentName> asked) {
+            Predicate<WalSegmentName> asked,
+            LongPrepared prepared) {
+        this.prepared = prepared;
         this.listed = listed;
         this.asked = asked;
         this.objects = all.objects;
@@ -97,22 +101,31 @@ public final class ArchivedLog {
 
     /** Returns the same log, whose searches skip segments that were never inspected instead of reading them. */
     public ArchivedLog ofInspected() {
-        return new ArchivedLog(this, Uninspected.PASSED_OVER, listed, asked);
+        return new ArchivedLog(this, Uninspected.PASSED_OVER, listed, asked, prepared);
     }
 
     /** Returns the same log, whose searches also read the segments whose metadata has no seam. */
     public ArchivedLog withSeams() {
-        return new ArchivedLog(this, Uninspected.READ_FOR_SEAMS, listed, asked);
+        return new ArchivedLog(this, Uninspected.READ_FOR_SEAMS, listed, asked, prepared);
     }
 
     /** Returns the same log, whose searches ask only for the segments that a listing has shown. */
     public ArchivedLog ofListed(Predicate<WalSegmentName> stored) {
-        return new ArchivedLog(this, inspections.uninspected(), stored, asked);
+        return new ArchivedLog(this, inspections.uninspected(), stored, asked, prepared);
     }
 
     /** Returns the same log, whose searches skip a segment that the index does not know, unless it passes the test. */
     public ArchivedLog asking(Predicate<WalSegmentName> unindexed) {
-        return new ArchivedLog(this, inspections.uninspected(), listed, unindexed);
+        return new ArchivedLog(this, inspections.uninspected(), listed, unindexed, prepared);
+    }
+
+    /**
+     * Returns the same log, whose searches also read the segments that {@link LongPrepared} doubts. Blocks.
+     *
+     * @param ways the spans of each path, the oldest first
+     */
+    public ArchivedLog withLongPrepared(List<List<LogSpan>> ways) {
+        return new ArchivedLog(this, inspections.uninspected(), listed, asked, LongPrepared.on(this, segments, ways));
     }
 
     /** Whether a search has skipped a segment that was never inspected. */
@@ -190,7 +203,7 @@ public final class ArchivedLog {
                 > (long) RUNS_AT_ONCE * size.segmentsPerLogId();
         return Flux.fromIterable(spans)
                 .transform(inTurn(span -> Flux.fromStream(() -> span.runs(size, order)), 1))
-                .transform(sideBySideInOrder(run -> known(run, LongEnds.widened(question), isLong), RUNS_AT_ONCE, 1))
+                .transform(sideBySideInOrder(run -> known(run, widened(question, run), isLong), RUNS_AT_ONCE, 1))
                 .transform(inTurn(run -> segments(run, order, question), 1))
                 .filter(found -> question.mayBeIn(found.facts()));
     }
@@ -205,6 +218,23 @@ public final class ArchivedLog {
         List<LogSpan> reversed = new ArrayList<>(way);
         Collections.reverse(reversed);
         return search(reversed, LogSpan.Order.NEWEST_FIRST, question);
+    }
+
+    private LogQuestion widened(LogQuestion question, LogSpan run) {
+        return facts -> LongEnds.widened(question)
+                .mayBeIn(prepared.marked(facts, run.last().end(size)));
+    }
+
+    private boolean mayAnswer(LogQuestion question, SegmentLog found) {
+        return LongEnds.mayAnswer(
+                question,
+                found.with(prepared.marked(found.facts(), found.segment().end(size))));
+    }
+
+    private Mono<SegmentLog> withAllEnds(SegmentLog found) {
+        return prepared.doubts(found.facts(), found.segment().end(size))
+                ? inspections.anew(found.segment())
+                : inspections.withLongEnds(found);
     }
 
     /** Returns empty if none of the directory's segments can contain the answer. */
@@ -222,14 +252,14 @@ public final class ArchivedLog {
                     return listed.test(segment)
                             && (known == null
                                     ? run.mayExist().test(segment) && asked.test(segment)
-                                    : LongEnds.mayAnswer(question, known));
+                                    : mayAnswer(question, known));
                 })
                 .transform(sideBySideInOrder(segment -> described(segment, run.log(segment, size)), AT_ONCE, 1))
                 .transform(sideBySideInOrder(
                         described -> described
                                 .whole
-                                .filter(found -> LongEnds.mayAnswer(question, found))
-                                .flatMap(inspections::withLongEnds)
+                                .filter(found -> mayAnswer(question, found))
+                                .flatMap(this::withAllEnds)
                                 .onErrorResume(ArchivedLog::isOneObjects, why -> passOver(described.segment, why)),
                         READ_AT_ONCE,
                         1));

@@ -76,6 +76,18 @@ final class Inspections {
                 .flatMap(this::withLastRecord);
     }
 
+    /** Describes a segment without the metadata of releases up to 1.4.0. */
+    Mono<SegmentLog> anew(WalSegmentName segment) {
+        return segments.find(segment)
+                .flatMap(form -> of(segment, form, Inspections::isOfToday))
+                .flatMap(this::withLastRecord);
+    }
+
+    /** A damaged segment has no seam, whichever release has inspected it. */
+    private static boolean isOfToday(LogFacts stored) {
+        return !stored.lacksSeam() || !stored.damage().isEmpty();
+    }
+
     /** The result depends on later segments, which may still come, so it does not go into the index. */
     private Mono<SegmentLog> withLastRecord(SegmentLog found) {
         if (!found.facts().isCut(LogFacts.Part.LONG_RECORD)) {
@@ -101,9 +113,7 @@ final class Inspections {
 
     /** Whether stored results spare the reading of a segment. */
     boolean isEnough(LogFacts stored) {
-        return uninspected != Uninspected.READ_FOR_SEAMS
-                || !stored.lacksSeam()
-                || !stored.damage().isEmpty();
+        return uninspected != Uninspected.READ_FOR_SEAMS || isOfToday(stored);
     }
 
     /** @param isEnough says whether stored results are used */
