@@ -47,7 +47,7 @@ final class SecondClusterTest {
         assertThat(said("info"))
                 .contains("HINT: run `tidemark backup --cluster prod`\n", "`tidemark rehearse --cluster prod`");
         assertThat(said("timeline")).contains("run `tidemark backup --cluster prod`");
-        assertThat(said("timeline --html -")).contains("Run tidemark backup --cluster prod.");
+        assertThat(said("timeline --html -")).contains("Run <code>tidemark backup --cluster prod</code>.");
         assertThat(said("check --dry-run")).contains("HINT: run `tidemark backup --cluster prod`\n");
         assertThat(said("check --dry-run --json")).contains("\"hint\":\"run `tidemark backup --cluster prod`\"");
     }
