@@ -83,7 +83,7 @@ final class Inspections {
                 .flatMap(this::withLastRecord);
     }
 
-    /** A damaged segment has no seam, whichever release has inspected it. */
+    /** Releases after 1.4.0 store a seam, unless a record is damaged. Reading a damaged segment again would add nothing. */
     private static boolean isOfToday(LogFacts stored) {
         return !stored.lacksSeam() || !stored.damage().isEmpty();
     }
