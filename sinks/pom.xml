@@ -33,6 +33,10 @@
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>netty-nio-client</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-http</artifactId>
+    </dependency>
     <!-- Without these two, a program that embeds Tidemark gets them from the older Netty of the AWS SDK. -->
     <dependency>
       <groupId>io.netty</groupId>
