@@ -211,7 +211,7 @@ public final class RecoveryWatch {
 
     /** A hot standby waits for ever if a setting is lower than it was on the origin. */
     private static void requireNotStuck(ServerProcess server) {
-        if (server.lastLines().stream().anyMatch(line -> line.contains("because of insufficient parameter settings"))) {
+        if (server.logged("because of insufficient parameter settings") > 0) {
             PostgresFailed failure =
                     failed(server, "recovery cannot go on, because a setting is lower than it was on the origin");
             server.stop();

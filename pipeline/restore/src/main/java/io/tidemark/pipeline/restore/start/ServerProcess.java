@@ -186,12 +186,11 @@ public final class ServerProcess {
     }
 
     List<String> lastLines() {
-        List<String> lines = logTail()
-                .lines()
-                .filter(line -> !line.isBlank())
+        List<String> lines = logTail().lines().filter(line -> !line.isBlank()).toList();
+        return lines.stream()
+                .skip(Math.max(0, lines.size() - SHOWN_LINES))
                 .map(QuotedSecrets::inText)
                 .toList();
-        return lines.subList(Math.max(0, lines.size() - SHOWN_LINES), lines.size());
     }
 
     private Optional<Path> newestCollected() {
