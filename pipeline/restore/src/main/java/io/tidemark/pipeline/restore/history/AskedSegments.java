@@ -1,7 +1,11 @@
 package io.tidemark.pipeline.restore.history;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
 import io.tidemark.pipeline.repository.catalog.layout.CatalogName;
+import io.tidemark.pipeline.repository.catalog.log.ArchivedLog;
+import io.tidemark.pipeline.repository.catalog.log.IndexMemory;
 import io.tidemark.pipeline.repository.catalog.sealed.Facts;
 import io.tidemark.pipeline.repository.catalog.sealed.SegmentForm;
 import io.tidemark.pipeline.repository.catalog.segments.StoredSegments;
@@ -10,19 +14,20 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Remembers the metadata that one plan has read of segments that the index does not know, because the plan goes through them several times. */
+/** Remembers the metadata that one plan has read, from the index and from segments that it does not know. The plan goes through the WAL several times. */
 public final class AskedSegments {
     private static final int MOST_CHARACTERS = 16 << 20;
 
     private final Map<WalSegmentName, String> known = new ConcurrentHashMap<>();
     private final AtomicLong characters = new AtomicLong();
+    private final IndexMemory index = new IndexMemory();
 
-    /** Returns a reader that adds to what is known. */
-    public StoredSegments noting(StoredSegments stored) {
-        return recalling(stored.with((segment, asking) -> asking.doOnNext(form -> note(segment, form))));
+    /** Returns a log of the listed WAL that adds to what is known. The reader must not shorten any list of the metadata. */
+    public ArchivedLog log(Inventory inventory, StoredSegments reader, WalSegmentSize size) {
+        return inventory.log(recalling(reader.showing(this::note)), size, index);
     }
 
-    /** Returns a reader that only uses it. */
+    /** Returns a reader that only uses what is known. */
     public StoredSegments recalling(StoredSegments stored) {
         return stored.preferring(segment -> Optional.ofNullable(known.get(segment))
                 .map(json -> new SegmentForm(

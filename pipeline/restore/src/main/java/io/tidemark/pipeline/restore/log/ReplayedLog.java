@@ -68,7 +68,7 @@ public final class ReplayedLog {
         this.path = path;
         this.asked = held.asked();
         this.inventory = held.inventory().through(source.objects());
-        this.archived = inventory.log(asked.noting(stored), size);
+        this.archived = asked.log(inventory, stored, size);
     }
 
     /** The part of this WAL that is in the repository. */
@@ -109,7 +109,7 @@ public final class ReplayedLog {
                 .toList();
         // A listing of each directory spares a request for each segment that the index does not know.
         ArchivedLog log = end.distanceFrom(from) > (long) FEW_SEGMENTS * size.bytes()
-                ? inventory.log(asked.recalling(archived.listedSegments()), size)
+                ? asked.log(inventory, archived.listedSegments(), size)
                 : archived;
         return Breaks.first(
                         log.ofListed(one -> timelines.wal().unfinishedEnd(one).isEmpty()), timelines, way)

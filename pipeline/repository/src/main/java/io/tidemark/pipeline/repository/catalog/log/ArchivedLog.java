@@ -59,6 +59,7 @@ public final class ArchivedLog {
     private final WalSegmentSize size;
     private final StoredSegments segments;
     private final LogIndex index;
+    private final IndexMemory memory;
     private final Inspections inspections;
     private final Predicate<WalSegmentName> listed;
     private final Predicate<WalSegmentName> asked;
@@ -71,11 +72,22 @@ public final class ArchivedLog {
     }
 
     public ArchivedLog(SealedObjects objects, StoredSegments segments, WalSegmentSize size, @Nullable ListedWal wal) {
+        this(objects, segments, size, wal, IndexMemory.NONE);
+    }
+
+    /** @param memory may be shared by the logs of one short look at this system */
+    public ArchivedLog(
+            SealedObjects objects,
+            StoredSegments segments,
+            WalSegmentSize size,
+            @Nullable ListedWal wal,
+            IndexMemory memory) {
+        this.memory = memory;
         this.objects = objects;
         this.system = segments.system();
         this.size = size;
         this.segments = segments;
-        this.index = new LogIndex(objects, system, wal);
+        this.index = new LogIndex(objects, system, wal, memory);
         this.inspections = new Inspections(this, segments, Uninspected.READ);
         this.listed = any -> true;
         this.asked = any -> true;
@@ -96,6 +108,7 @@ public final class ArchivedLog {
         this.size = all.size;
         this.segments = all.segments;
         this.index = all.index;
+        this.memory = all.memory;
         this.inspections = new Inspections(this, segments, uninspected);
     }
 
@@ -172,12 +185,13 @@ public final class ArchivedLog {
 
     /** Returns the segments for a caller that needs the metadata of many in a row; see {@link ListedMetadata}. */
     public StoredSegments indexedSegments() {
-        return segments.with(new ListedMetadata(objects, system, new LogIndex(objects, system)));
+        return segments.with(new ListedMetadata(
+                objects, system, new LogIndex(objects, system, null, memory), ListedMetadata.Source.INDEX));
     }
 
     /** Does the same for a search, which has asked the index already. */
     public StoredSegments listedSegments() {
-        return segments.with(new ListedMetadata(objects, system, null));
+        return segments.with(new ListedMetadata(objects, system, index, ListedMetadata.Source.OBJECTS));
     }
 
     LogIndex index() {

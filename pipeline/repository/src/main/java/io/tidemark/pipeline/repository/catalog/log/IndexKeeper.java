@@ -111,8 +111,8 @@ public final class IndexKeeper {
             }
             return true;
         }
-        Map<ObjectName, StoredObject> listed = await(
-                ListedMetadata.listing(log.objects(), log.system(), spans.get(0).first()));
+        Map<ObjectName, StoredObject> listed =
+                await(log.index().objectsBeside(spans.get(0).first()));
         // A segment may have expired since the listing. Searches ask one that is corrupt or has a second name.
         List<Optional<IndexLine>> read = awaitList(Flux.fromIterable(LogSpan.names(spans, size)
                         .filter(name -> !segments.containsKey(name))

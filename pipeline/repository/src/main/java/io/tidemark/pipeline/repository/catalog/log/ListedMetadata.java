@@ -12,10 +12,7 @@ import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.StoredObject;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
@@ -25,21 +22,25 @@ import reactor.core.publisher.Mono;
  * <p>In metadata from the index, the lists of the log may be shortened. Those of damaged records and of tablespaces are complete.
  */
 final class ListedMetadata implements StoredSegments.Shortcut {
-    /** Segments are asked in order, so only the last directories are needed again. */
-    private static final int MOST_DIRECTORIES = 8;
-
     private final SealedObjects objects;
     private final SystemIdentifier system;
-    private final @Nullable LogIndex index;
-    private final NavigableMap<String, Mono<Directory>> directories = new TreeMap<>();
+    private final LogIndex index;
+    private final Source source;
+    private final IndexMemory.Latest<Directory> directories = new IndexMemory.Latest<>(IndexMemory.MOST_DIRECTORIES);
+
+    enum Source {
+        INDEX,
+        /** Only the lengths of objects come from the listing, so no list is shortened. */
+        OBJECTS
+    }
 
     private record Directory(Map<ObjectName, StoredObject> listed, Map<WalSegmentName, IndexLine> lines) {}
 
-    /** @param index null to take only the lengths of objects from the listing, so that no list is shortened */
-    ListedMetadata(SealedObjects objects, SystemIdentifier system, @Nullable LogIndex index) {
+    ListedMetadata(SealedObjects objects, SystemIdentifier system, LogIndex index, Source source) {
         this.objects = objects;
         this.system = system;
         this.index = index;
+        this.source = source;
     }
 
     @Override
@@ -56,25 +57,16 @@ final class ListedMetadata implements StoredSegments.Shortcut {
                 .switchIfEmpty(asking);
     }
 
-    private synchronized Mono<Directory> directory(WalSegmentName segment) {
-        if (!directories.containsKey(segment.run()) && directories.size() == MOST_DIRECTORIES) {
-            directories.pollFirstEntry();
-        }
-        return directories.computeIfAbsent(
+    private Mono<Directory> directory(WalSegmentName segment) {
+        return directories.of(
                 segment.run(),
-                run -> Mono.zip(
-                                listing(objects, system, segment),
-                                Mono.justOrEmpty(index)
-                                        .flatMap(known -> known.of(segment.timeline())
-                                                .flatMap(contents -> known.lines(contents, run)))
-                                        .defaultIfEmpty(Map.of()),
-                                Directory::new)
-                        .cache());
+                Mono.defer(() -> Mono.zip(
+                        index.objectsBeside(segment), lines(segment).defaultIfEmpty(Map.of()), Directory::new)));
     }
 
-    /** Emits the objects in the directory of a segment. */
-    static Mono<Map<ObjectName, StoredObject>> listing(
-            SealedObjects objects, SystemIdentifier system, WalSegmentName segment) {
-        return objects.list(ObjectNames.runPrefix(system, segment)).collectMap(StoredObject::name);
+    private Mono<Map<WalSegmentName, IndexLine>> lines(WalSegmentName segment) {
+        return source == Source.OBJECTS
+                ? Mono.empty()
+                : index.of(segment.timeline()).flatMap(contents -> index.lines(contents, segment.run()));
     }
 }

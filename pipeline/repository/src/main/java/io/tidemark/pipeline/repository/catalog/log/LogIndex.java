@@ -14,6 +14,7 @@ import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.repository.catalog.spans.StreamedWal;
 import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ObjectName;
+import io.tidemark.sinks.StoredObject;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;
@@ -42,6 +43,7 @@ final class LogIndex {
     private final String root;
     private final Map<String, Mono<ListedWal>> listings = new ConcurrentHashMap<>();
     private final @Nullable ListedWal listed;
+    private final IndexMemory memory;
     private final Mono<StreamedWal> streamed;
     private final Map<TimelineId, Mono<Contents>> contents = new ConcurrentHashMap<>();
     private final Map<String, Mono<GroupLog>> groups = new ConcurrentHashMap<>();
@@ -58,11 +60,12 @@ final class LogIndex {
     record Counted(ObjectName name, int count) {}
 
     LogIndex(SealedObjects objects, SystemIdentifier system) {
-        this(objects, system, null);
+        this(objects, system, null, IndexMemory.NONE);
     }
 
     /** @param listed null if the caller has not listed the WAL */
-    LogIndex(SealedObjects objects, SystemIdentifier system, @Nullable ListedWal listed) {
+    LogIndex(SealedObjects objects, SystemIdentifier system, @Nullable ListedWal listed, IndexMemory memory) {
+        this.memory = memory;
         this.system = system;
         this.listed = listed;
         this.streamed = Flux.defer(new PieceNames(objects.store(), system)::pieces)
@@ -97,13 +100,20 @@ final class LogIndex {
         if (lines.isEmpty() || WalVersions.of(lines.values()) == wal.versions().of(any.run())) {
             return Mono.just(lines);
         }
-        return ListedMetadata.listing(objects, system, any).map(found -> {
+        return objectsBeside(any).map(found -> {
             Map<WalSegmentName, IndexLine> same = new TreeMap<>(lines);
             same.values()
                     .removeIf(line -> !line.describes(
                             found.get(ObjectNames.segment(system, line.log().segment()))));
             return same;
         });
+    }
+
+    /** Emits the objects in the directory of a segment. */
+    Mono<Map<ObjectName, StoredObject>> objectsBeside(WalSegmentName segment) {
+        return memory.listings.of(
+                segment.run(),
+                objects.list(ObjectNames.runPrefix(system, segment)).collectMap(StoredObject::name));
     }
 
     /** Fails with {@link AccessRefused} if this identity may not read the index. That takes one request. */
@@ -118,7 +128,10 @@ final class LogIndex {
     Mono<Contents> of(TimelineId timeline) {
         return contents.computeIfAbsent(
                 timeline,
-                wanted -> Mono.zip(counted("runs/" + wanted), counted("groups/" + wanted), Contents::new)
+                wanted -> memory.contents
+                        .of(
+                                wanted.toString(),
+                                Mono.zip(counted("runs/" + wanted), counted("groups/" + wanted), Contents::new))
                         .cache());
     }
 
@@ -155,12 +168,13 @@ final class LogIndex {
      */
     Mono<Map<WalSegmentName, IndexLine>> lines(Contents known, String run) {
         return Mono.justOrEmpty(known.runs().get(run))
-                .flatMap(object -> read(object.name(), IndexText::segments))
-                .map(segments -> {
-                    Map<WalSegmentName, IndexLine> byName = new TreeMap<>();
-                    segments.forEach(line -> byName.put(line.log().segment(), line));
-                    return byName;
-                });
+                .flatMap(object -> memory.lines.of(
+                        object.name().value(),
+                        read(object.name(), IndexText::segments).map(segments -> {
+                            Map<WalSegmentName, IndexLine> byName = new TreeMap<>();
+                            segments.forEach(line -> byName.put(line.log().segment(), line));
+                            return byName;
+                        })));
     }
 
     /**

@@ -22,6 +22,7 @@ import io.tidemark.sinks.StoredObject;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -93,6 +94,11 @@ public final class StoredSegments {
     /** Returns a reader whose {@link #find} takes a shortcut for segments that have their first content. */
     public StoredSegments with(Shortcut other) {
         return new StoredSegments(objects, system, names, unfinished, other);
+    }
+
+    /** Returns a reader that shows what {@link #find} has found for segments that have their first content. */
+    public StoredSegments showing(BiConsumer<WalSegmentName, SegmentForm> found) {
+        return with((segment, asking) -> shortcut.find(segment, asking).doOnNext(form -> found.accept(segment, form)));
     }
 
     /** Returns a reader that takes its shortcut only for the segments that are not known. */

@@ -19,6 +19,7 @@ import io.tidemark.sinks.ByteRange;
 import io.tidemark.sinks.ForwardingStore;
 import io.tidemark.sinks.ObjectMissing;
 import io.tidemark.sinks.ObjectName;
+import io.tidemark.sinks.StoredObject;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeEach;
@@ -59,7 +60,11 @@ final class ListedMetadataTest {
 
     private Facts facts(int number) {
         return await(new StoredSegments(objects, Backups.SYSTEM)
-                        .with(new ListedMetadata(objects, Backups.SYSTEM, new LogIndex(objects, Backups.SYSTEM)))
+                        .with(new ListedMetadata(
+                                objects,
+                                Backups.SYSTEM,
+                                new LogIndex(objects, Backups.SYSTEM),
+                                ListedMetadata.Source.INDEX))
                         .find(Wal.segment(1, number)))
                 .facts();
     }
@@ -70,6 +75,34 @@ final class ListedMetadataTest {
 
         assertThat(read).isEmpty();
         assertThat(indexed.json()).isEqualTo(await(objects.facts(name(40))).json());
+    }
+
+    @Test
+    void logsThatShareTheirMemory_askTheStoreOnce() {
+        List<String> asked = new CopyOnWriteArrayList<>();
+        SealedObjects counted = repository.objects(new ForwardingStore(repository.store()) {
+            @Override
+            public Flux<ByteBuf> get(ObjectName name) {
+                return super.get(name).doOnSubscribe(any -> asked.add("get " + name));
+            }
+
+            @Override
+            public Flux<StoredObject> list(String prefix) {
+                return super.list(prefix).doOnSubscribe(any -> asked.add("list " + prefix));
+            }
+        });
+        IndexMemory memory = new IndexMemory();
+
+        for (int number = 38; number <= 40; number++) {
+            ArchivedLog log =
+                    new ArchivedLog(counted, new StoredSegments(counted, Backups.SYSTEM), Wal.SIZE, null, memory);
+            assertThat(await(log.indexedSegments().find(Wal.segment(1, number)))
+                            .facts()
+                            .json())
+                    .isEqualTo(await(objects.facts(name(number))).json());
+        }
+
+        assertThat(asked).anyMatch(one -> one.startsWith("get ")).doesNotHaveDuplicates();
     }
 
     @Test
