@@ -32,8 +32,8 @@ public record RecoveryTime(Way way, long fixedMillis, double millisPerWalByte) {
 
     private static final int INSTANT_PART_OF_FILES = 20;
 
-    /** Its replay goes through that file system, and waits for some pages. */
-    private static final double INSTANT_REPLAY = 1.5;
+    /** Its replay and the checkpoint after it go through that file system. deploy/bench/README.md has what they took. */
+    private static final double INSTANT_REPLAY = 2;
 
     public enum Way {
         ORDINARY,
