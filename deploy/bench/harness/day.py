@@ -6,6 +6,7 @@ run after the day, when the server and the service have stopped.
 
 import dataclasses
 import itertools
+import os
 import random
 import statistics
 import time
@@ -117,9 +118,10 @@ class Day(Opening):
 
     def _worst_moments(self, ours: ObjectiveTidemark, backups: list[Backup], peers: list[PgBackRestOnStack], moments: list[Moment]) -> None:
         moment = worst(moments, backups)
-        for name in (OURS_INSTANT, OURS):
-            self._open_ours(FIRST_WRITE, ours, name, moment, backup_for(moment, backups))
-        self._open_ours(FIRST_WRITE, ours, OURS + NIGHT, moments[-1], backup_for(moments[0], backups))
+        self._open_ours(FIRST_WRITE, ours, OURS_INSTANT, moment, backup_for(moment, backups))
+        if not self.given.only_instant:
+            self._open_ours(FIRST_WRITE, ours, OURS, moment, backup_for(moment, backups))
+            self._open_ours(FIRST_WRITE, ours, OURS + NIGHT, moments[-1], backup_for(moments[0], backups))
         for peer in peers:
             theirs = backups_of_pgbackrest(peer)
             moment = worst(moments, theirs)
@@ -131,7 +133,11 @@ class Day(Opening):
         self._empty_copy()
         restore = f"{self._restore(ours, option)} --name {moment.name} --backup {backup.label}"
         self._first_write(step, ours, name, restore, wal=moment.position - backup.start)
-        self._check_and_stop(ours, moment.rows)
+        self._check(ours, moment.rows)
+        if option:
+            ours.discard(self.copy)
+        if os.path.exists(self.copy):
+            self._stop_copy()
 
     def _open_theirs(self, peer: PgBackRestOnStack, name: str, moment: Moment, backup: Backup) -> None:
         restore = f"{peer.restore(self.copy)} --type=name --target={moment.name} --target-action=promote --set={backup.label}"
@@ -147,7 +153,8 @@ class Day(Opening):
 
         rows = ["| | MiB of WAL | | MiB of WAL | ratio of time |", "|---|---|---|---|---|"]
         for peer in peers:
-            for pair in ((OURS_INSTANT, peer + NIGHT), (OURS_INSTANT, peer + OFTEN), (OURS, peer + OFTEN), (OURS + NIGHT, peer + NIGHT)):
+            ordinary = [] if self.given.only_instant else [(OURS, peer + OFTEN), (OURS + NIGHT, peer + NIGHT)]
+            for pair in [(OURS_INSTANT, peer + NIGHT), (OURS_INSTANT, peer + OFTEN), *ordinary]:
                 cells = (f"{name} | {statistics.median(values(FIRST_WRITE, name, 'wal').values()) / 2**20:.0f}" for name in pair)
                 rows.append(f"| {' | '.join(cells)} | {paired_ratio(*(values(FIRST_WRITE, name) for name in pair)):.2f} |")
         if peers:

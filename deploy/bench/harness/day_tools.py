@@ -4,6 +4,7 @@ import dataclasses
 import datetime
 import json
 import re
+import shlex
 from typing import Any
 
 from .keyserver import Certificates
@@ -60,6 +61,11 @@ class ObjectiveTidemark(TidemarkOnStack):
         self.objectives = [f"    objectives: {{ rto: {seconds}s, extra-backups-percent: 100 }}"]
         self._configure(self.sockets, self.root)
         self.service = self._started_service()
+
+    def discard(self, target: str) -> None:
+        """Removes an instant copy without waiting for its filling. It stays if that has ended already."""
+        discard = self._shell("--config", self.configuration, "filling", "--discard", target, "--yes")
+        command(["sh", "-c", f"{discard} || [ ! -L {shlex.quote(target)}/base ]"], env=self.environment, cwd=self.home)
 
     def jobs_done(self) -> int:
         """The service has no schedule, so each job is an extra backup."""

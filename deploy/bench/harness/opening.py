@@ -129,9 +129,12 @@ class Opening(Stack):
         self.results.add(dict(self.turn, scenario=RATES, participant=tool.name + option, opened=opened, filled=filled if option else None, rates=rates))
         self._stop_copy()
 
-    def _check_and_stop(self, tool: Participant, rows: str) -> None:
+    def _check(self, tool: Participant, rows: str) -> None:
         if command(self._psql(ROWS)).strip() != rows:
             raise RunFailed(f"{tool.name} has recovered other rows than {rows}")
+
+    def _check_and_stop(self, tool: Participant, rows: str) -> None:
+        self._check(tool, rows)
         self._stop_copy()
 
     def _stop_copy(self) -> None:
