@@ -10,10 +10,6 @@ import java.util.Map;
 /** The owner, the group and the mode of a file, and the rules for who may read or write it. */
 public record OwnFile(Path path, int owner, int group, int mode) {
     private static final int ROOT = 0;
-
-    /** A process of Java cannot change its user. Each request to a bucket asks for it, when it reads the access key. */
-    private static volatile int caller = -1;
-
     private static final int WRITABLE_BY_OTHERS = 0022;
     private static final int OPEN_TO_OTHERS = 0077;
     private static final int OPEN_TO_OTHERS_BUT_READABLE_BY_GROUP = 0037;
@@ -94,15 +90,6 @@ public record OwnFile(Path path, int owner, int group, int mode) {
      * it is root for processes that are not dumpable.
      */
     public static int caller() {
-        int known = caller;
-        if (known < 0) {
-            known = readCaller();
-            caller = known;
-        }
-        return known;
-    }
-
-    private static int readCaller() {
         try {
             for (String line :
                     WholeFile.SMALL.utf8(Path.of("/proc/self/status")).lines().toList()) {

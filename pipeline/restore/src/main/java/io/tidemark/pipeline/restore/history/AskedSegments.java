@@ -5,7 +5,6 @@ import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
 import io.tidemark.pipeline.repository.catalog.layout.CatalogName;
 import io.tidemark.pipeline.repository.catalog.log.ArchivedLog;
-import io.tidemark.pipeline.repository.catalog.log.IndexMemory;
 import io.tidemark.pipeline.repository.catalog.sealed.Facts;
 import io.tidemark.pipeline.repository.catalog.sealed.SegmentForm;
 import io.tidemark.pipeline.repository.catalog.segments.StoredSegments;
@@ -13,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /** Remembers the metadata that one plan has read, from the index and from segments that it does not know. The plan goes through the WAL several times. */
 public final class AskedSegments {
@@ -20,11 +20,12 @@ public final class AskedSegments {
 
     private final Map<WalSegmentName, String> known = new ConcurrentHashMap<>();
     private final AtomicLong characters = new AtomicLong();
-    private final IndexMemory index = new IndexMemory();
+    private @Nullable ArchivedLog last;
 
     /** Returns a log of the listed WAL that adds to what is known. The reader must not shorten any list of the metadata. */
-    public ArchivedLog log(Inventory inventory, StoredSegments reader, WalSegmentSize size) {
-        return inventory.log(recalling(reader.showing(this::note)), size, index);
+    public synchronized ArchivedLog log(Inventory inventory, StoredSegments reader, WalSegmentSize size) {
+        last = inventory.log(recalling(reader.showing(this::note)), size).remembering(last);
+        return last;
     }
 
     /** Returns a reader that only uses what is known. */

@@ -30,7 +30,6 @@ import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.layout.TimelineMark;
 import io.tidemark.pipeline.repository.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.repository.catalog.log.IndexKeeper;
-import io.tidemark.pipeline.repository.catalog.log.IndexMemory;
 import io.tidemark.pipeline.repository.catalog.log.ListedWal;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.repository.catalog.sealed.SealedObjects;
@@ -400,17 +399,11 @@ public final class Inventory {
 
     /** Does the same with another reader of the segments. */
     public ArchivedLog log(StoredSegments reader, WalSegmentSize segmentSize) {
-        return log(reader, segmentSize, IndexMemory.NONE);
-    }
-
-    /** Does the same for one of several logs that share what they read. */
-    public ArchivedLog log(StoredSegments reader, WalSegmentSize segmentSize, IndexMemory memory) {
         return new ArchivedLog(
                 objects,
                 reader,
                 segmentSize,
-                new ListedWal(segments(), mayBePartial(), streamed(), wal.listed().versions),
-                memory);
+                new ListedWal(segments(), mayBePartial(), streamed(), wal.listed().versions));
     }
 
     /** Returns the complete backups, also those that have expired and are not deleted yet. */

@@ -60,6 +60,7 @@ public final class ArchivedLog {
     private final StoredSegments segments;
     private final LogIndex index;
     private final IndexMemory memory;
+    private final @Nullable ListedWal wal;
     private final Inspections inspections;
     private final Predicate<WalSegmentName> listed;
     private final Predicate<WalSegmentName> asked;
@@ -76,13 +77,14 @@ public final class ArchivedLog {
     }
 
     /** @param memory may be shared by the logs of one short look at this system */
-    public ArchivedLog(
+    ArchivedLog(
             SealedObjects objects,
             StoredSegments segments,
             WalSegmentSize size,
             @Nullable ListedWal wal,
             IndexMemory memory) {
         this.memory = memory;
+        this.wal = wal;
         this.objects = objects;
         this.system = segments.system();
         this.size = size;
@@ -109,7 +111,17 @@ public final class ArchivedLog {
         this.segments = all.segments;
         this.index = all.index;
         this.memory = all.memory;
+        this.wal = all.wal;
         this.inspections = new Inspections(this, segments, uninspected);
+    }
+
+    /**
+     * Returns a new log of the same WAL that reads the index only once. It is for one short look, such as a plan.
+     *
+     * @param earlier a log of that look, with which it shares what is read; null for the first one
+     */
+    public ArchivedLog remembering(@Nullable ArchivedLog earlier) {
+        return new ArchivedLog(objects, segments, size, wal, earlier == null ? new IndexMemory() : earlier.memory);
     }
 
     /** Returns the same log, whose searches skip segments that were never inspected instead of reading them. */

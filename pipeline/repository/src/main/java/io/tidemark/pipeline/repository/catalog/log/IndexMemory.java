@@ -11,9 +11,9 @@ import reactor.core.publisher.Mono;
  * What one short look at one system has read of the index, and the listings that it has compared with that. The plan of a restore searches the same
  * directories of segments several times. Thread-safe.
  */
-public final class IndexMemory {
+final class IndexMemory {
     /** Asks the store each time. */
-    public static final IndexMemory NONE = new IndexMemory(0);
+    static final IndexMemory NONE = new IndexMemory(0);
 
     /** Segments are searched in order, so only the last directories are needed again. */
     static final int MOST_DIRECTORIES = 8;
@@ -22,7 +22,7 @@ public final class IndexMemory {
     final Latest<Map<WalSegmentName, IndexLine>> lines;
     final Latest<Map<ObjectName, StoredObject>> listings;
 
-    public IndexMemory() {
+    IndexMemory() {
         this(MOST_DIRECTORIES);
     }
 
