@@ -32,7 +32,7 @@ public record RecoveryTime(Way way, long fixedMillis, double millisPerWalByte) {
 
     private static final int INSTANT_PART_OF_FILES = 20;
 
-    /** Its replay and the checkpoint after it go through that file system. deploy/bench/README.md has what they took. */
+    /** An instant recovery replays and checkpoints through FUSE, which is slower. deploy/bench/README.md has the times. */
     private static final double INSTANT_REPLAY = 2;
 
     public enum Way {

@@ -22,13 +22,13 @@ public final class AskedSegments {
     private final AtomicLong characters = new AtomicLong();
     private @Nullable ArchivedLog last;
 
-    /** Returns a log of the listed WAL that adds to what is known. The reader must not shorten any list of the metadata. */
+    /** Returns a log that uses this cache and fills it. The reader must give complete metadata, not the shortened form of the index. */
     public synchronized ArchivedLog log(Inventory inventory, StoredSegments reader, WalSegmentSize size) {
         last = inventory.log(recalling(reader.showing(this::note)), size).remembering(last);
         return last;
     }
 
-    /** Returns a reader that only uses what is known. */
+    /** Returns a reader that looks in this cache first, but does not fill it. */
     public StoredSegments recalling(StoredSegments stored) {
         return stored.preferring(segment -> Optional.ofNullable(known.get(segment))
                 .map(json -> new SegmentForm(

@@ -76,7 +76,7 @@ public final class ArchivedLog {
         this(objects, segments, size, wal, IndexMemory.NONE);
     }
 
-    /** @param memory may be shared by the logs of one short look at this system */
+    /** @param memory a cache that the logs of one plan may share */
     ArchivedLog(
             SealedObjects objects,
             StoredSegments segments,
@@ -116,9 +116,9 @@ public final class ArchivedLog {
     }
 
     /**
-     * Returns a new log of the same WAL that reads the index only once. It is for one short look, such as a plan.
+     * Returns a new log of the same WAL that reads the index only once. It misses later changes, so use it for one plan only.
      *
-     * @param earlier a log of that look, with which it shares what is read; null for the first one
+     * @param earlier another log of the same plan, whose cache the new log shares; null for an empty cache
      */
     public ArchivedLog remembering(@Nullable ArchivedLog earlier) {
         return new ArchivedLog(objects, segments, size, wal, earlier == null ? new IndexMemory() : earlier.memory);

@@ -8,7 +8,7 @@ import java.util.Map;
 import reactor.core.publisher.Mono;
 
 /**
- * What one short look at one system has read of the index, and the listings that it has compared with that. The plan of a restore searches the same
+ * Caches the index and the listings of WAL directories for one system. The plan of a restore searches the same
  * directories of segments several times. Thread-safe.
  */
 final class IndexMemory {
