@@ -24,7 +24,8 @@ public final class AskedSegments {
 
     /** Returns a log that uses this cache and fills it. The reader must give complete metadata, not the shortened form of the index. */
     public synchronized ArchivedLog log(Inventory inventory, StoredSegments reader, WalSegmentSize size) {
-        last = inventory.log(recalling(reader.showing(this::note)), size).remembering(last);
+        ArchivedLog log = inventory.log(recalling(reader.showing(this::note)), size);
+        last = last == null ? log : log.withIndexOf(last);
         return last;
     }
 

@@ -5,6 +5,7 @@ import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.base.failure.IntegrityFailed;
@@ -59,7 +60,6 @@ public final class ArchivedLog {
     private final WalSegmentSize size;
     private final StoredSegments segments;
     private final LogIndex index;
-    private final IndexMemory memory;
     private final @Nullable ListedWal wal;
     private final Inspections inspections;
     private final Predicate<WalSegmentName> listed;
@@ -73,23 +73,21 @@ public final class ArchivedLog {
     }
 
     public ArchivedLog(SealedObjects objects, StoredSegments segments, WalSegmentSize size, @Nullable ListedWal wal) {
-        this(objects, segments, size, wal, IndexMemory.NONE);
+        this(objects, segments, size, wal, new LogIndex(objects, segments.system()));
     }
 
-    /** @param memory a cache that the logs of one plan may share */
-    ArchivedLog(
+    private ArchivedLog(
             SealedObjects objects,
             StoredSegments segments,
             WalSegmentSize size,
             @Nullable ListedWal wal,
-            IndexMemory memory) {
-        this.memory = memory;
+            LogIndex index) {
         this.wal = wal;
         this.objects = objects;
         this.system = segments.system();
         this.size = size;
         this.segments = segments;
-        this.index = new LogIndex(objects, system, wal, memory);
+        this.index = index;
         this.inspections = new Inspections(this, segments, Uninspected.READ);
         this.listed = any -> true;
         this.asked = any -> true;
@@ -110,18 +108,13 @@ public final class ArchivedLog {
         this.size = all.size;
         this.segments = all.segments;
         this.index = all.index;
-        this.memory = all.memory;
         this.wal = all.wal;
         this.inspections = new Inspections(this, segments, uninspected);
     }
 
-    /**
-     * Returns a new log of the same WAL that reads the index only once. It misses later changes, so use it for one plan only.
-     *
-     * @param earlier another log of the same plan, whose cache the new log shares; null for an empty cache
-     */
-    public ArchivedLog remembering(@Nullable ArchivedLog earlier) {
-        return new ArchivedLog(objects, segments, size, wal, earlier == null ? new IndexMemory() : earlier.memory);
+    /** Returns a new log of the same WAL. It does not read again what another log of this system has read of the index. */
+    public ArchivedLog withIndexOf(ArchivedLog other) {
+        return new ArchivedLog(objects, segments, size, wal, other.index);
     }
 
     /** Returns the same log, whose searches skip segments that were never inspected instead of reading them. */
@@ -197,13 +190,17 @@ public final class ArchivedLog {
 
     /** Returns the segments for a caller that needs the metadata of many in a row; see {@link ListedMetadata}. */
     public StoredSegments indexedSegments() {
-        return segments.with(new ListedMetadata(
-                objects, system, new LogIndex(objects, system, null, memory), ListedMetadata.Source.INDEX));
+        return segments.with(new ListedMetadata(objects, system, index, ListedMetadata.Source.INDEX));
     }
 
     /** Does the same for a search, which has asked the index already. */
     public StoredSegments listedSegments() {
         return segments.with(new ListedMetadata(objects, system, index, ListedMetadata.Source.OBJECTS));
+    }
+
+    /** Emits the caller's listing of the WAL, or else one of a directory or of a group. */
+    Mono<ListedWal> listing(TimelineId timeline, String within) {
+        return wal != null ? Mono.just(wal) : index.listing(timeline, within);
     }
 
     LogIndex index() {
@@ -267,7 +264,7 @@ public final class ArchivedLog {
     private Mono<KnownRun> known(LogSpan span, LogQuestion question, boolean isLong) {
         String run = span.first().run();
         return segments.haveFirstContents(span.names(size, LogSpan.Order.OLDEST_FIRST))
-                ? KnownRun.of(index, span, size, question, isLong ? LogIndex.group(run) : run)
+                ? KnownRun.of(this, span, question, isLong ? LogIndex.group(run) : run)
                 : Mono.just(KnownRun.unknown(span));
     }
 

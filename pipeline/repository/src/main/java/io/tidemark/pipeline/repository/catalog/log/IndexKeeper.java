@@ -94,7 +94,7 @@ public final class IndexKeeper {
     /** Returns false if the directory was archived by a version that did not inspect segments. So were all older ones. */
     private boolean add(String run, List<LogSpan> spans, int leastNew) {
         Contents contents = await(log.index().of(spans.get(0).timeline()));
-        ListedWal wal = await(log.index().listing(spans.get(0).timeline(), LogIndex.group(run)));
+        ListedWal wal = await(log.listing(spans.get(0).timeline(), LogIndex.group(run)));
         GroupLog group = await(log.index().group(contents, LogIndex.group(run)));
         Counted before = contents.runs().get(run);
         if (before != null && (group.isCurrent(wal.versions()) || group.isCurrent(wal.versions(), run))) {

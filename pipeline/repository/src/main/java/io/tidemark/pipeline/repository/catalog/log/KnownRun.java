@@ -33,15 +33,17 @@ record KnownRun(LogSpan span, Map<WalSegmentName, IndexLine> segments, Predicate
     /**
      * Empty if none of the segments can contain the answer.
      *
-     * @param listed the directory or the group that is listed if the index has no listing
+     * @param listed the directory or the group that is listed if the log has no listing
      */
-    static Mono<KnownRun> of(LogIndex index, LogSpan span, WalSegmentSize size, LogQuestion question, String listed) {
+    static Mono<KnownRun> of(ArchivedLog log, LogSpan span, LogQuestion question, String listed) {
+        LogIndex index = log.index();
+        WalSegmentSize size = log.segmentSize();
         String run = span.first().run();
         return index.of(span.timeline()).flatMap(contents -> {
             if (!contents.runs().containsKey(run) && !contents.groups().containsKey(LogIndex.group(run))) {
                 return Mono.just(unknown(span));
             }
-            return index.listing(span.timeline(), listed)
+            return log.listing(span.timeline(), listed)
                     .filter(wal -> wal.hasAny(span, size))
                     .flatMap(wal -> index.group(contents, LogIndex.group(run))
                             .filter(group -> !(group.isCurrent(wal.versions()) && group.isWithout(question, size)))

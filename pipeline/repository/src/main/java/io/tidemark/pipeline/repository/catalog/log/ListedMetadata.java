@@ -26,7 +26,7 @@ final class ListedMetadata implements StoredSegments.Shortcut {
     private final SystemIdentifier system;
     private final LogIndex index;
     private final Source source;
-    private final IndexMemory.Latest<Directory> directories = new IndexMemory.Latest<>(IndexMemory.MOST_DIRECTORIES);
+    private final LatestAnswers<Directory> directories = new LatestAnswers<>();
 
     enum Source {
         INDEX,

@@ -30,6 +30,8 @@ import reactor.core.publisher.Mono;
 /**
  * The index of a system's log. It is a cache with one object for each directory of segments, one for each 256 directories, and
  * one for each segment that had to be read. An object that cannot be read counts as missing.
+ *
+ * <p>An instance remembers what it has read, so it misses later changes.
  */
 final class LogIndex {
     /** So many hexadecimal digits of their names are the same for 256 directories. */
@@ -42,8 +44,8 @@ final class LogIndex {
     private final SystemIdentifier system;
     private final String root;
     private final Map<String, Mono<ListedWal>> listings = new ConcurrentHashMap<>();
-    private final @Nullable ListedWal listed;
-    private final IndexMemory memory;
+    private final LatestAnswers<Map<ObjectName, StoredObject>> directories = new LatestAnswers<>();
+    private final LatestAnswers<Map<WalSegmentName, IndexLine>> runs = new LatestAnswers<>();
     private final Mono<StreamedWal> streamed;
     private final Map<TimelineId, Mono<Contents>> contents = new ConcurrentHashMap<>();
     private final Map<String, Mono<GroupLog>> groups = new ConcurrentHashMap<>();
@@ -60,14 +62,7 @@ final class LogIndex {
     record Counted(ObjectName name, int count) {}
 
     LogIndex(SealedObjects objects, SystemIdentifier system) {
-        this(objects, system, null, IndexMemory.NONE);
-    }
-
-    /** @param listed null if the caller has not listed the WAL */
-    LogIndex(SealedObjects objects, SystemIdentifier system, @Nullable ListedWal listed, IndexMemory memory) {
-        this.memory = memory;
         this.system = system;
-        this.listed = listed;
         this.streamed = Flux.defer(new PieceNames(objects.store(), system)::pieces)
                 .collect(StreamedWal::new, StreamedWal::add)
                 .onErrorReturn(AccessRefused.class, new StreamedWal())
@@ -83,15 +78,13 @@ final class LogIndex {
     /**
      * Emits a listing of the WAL, which is made only once. Pieces are deleted after their segment was archived, so they are listed first.
      *
-     * @param directories the name of a directory, or of a group
+     * @param within the name of a directory, or of a group
      */
-    Mono<ListedWal> listing(TimelineId timeline, String directories) {
-        return listed != null
-                ? Mono.just(listed)
-                : listings.computeIfAbsent(
-                        ObjectNames.walPrefix(system, timeline) + directories,
-                        prefix -> streamed.flatMap(pieces -> ListedWal.of(objects.store(), List.of(prefix), pieces))
-                                .cache());
+    Mono<ListedWal> listing(TimelineId timeline, String within) {
+        return listings.computeIfAbsent(
+                ObjectNames.walPrefix(system, timeline) + within,
+                prefix -> streamed.flatMap(pieces -> ListedWal.of(objects.store(), List.of(prefix), pieces))
+                        .cache());
     }
 
     /** Emits those lines of one directory whose objects are still the same. */
@@ -111,7 +104,7 @@ final class LogIndex {
 
     /** Emits the objects in the directory of a segment. */
     Mono<Map<ObjectName, StoredObject>> objectsBeside(WalSegmentName segment) {
-        return memory.listings.of(
+        return directories.of(
                 segment.run(),
                 objects.list(ObjectNames.runPrefix(system, segment)).collectMap(StoredObject::name));
     }
@@ -128,10 +121,7 @@ final class LogIndex {
     Mono<Contents> of(TimelineId timeline) {
         return contents.computeIfAbsent(
                 timeline,
-                wanted -> memory.contents
-                        .of(
-                                wanted.toString(),
-                                Mono.zip(counted("runs/" + wanted), counted("groups/" + wanted), Contents::new))
+                wanted -> Mono.zip(counted("runs/" + wanted), counted("groups/" + wanted), Contents::new)
                         .cache());
     }
 
@@ -168,7 +158,7 @@ final class LogIndex {
      */
     Mono<Map<WalSegmentName, IndexLine>> lines(Contents known, String run) {
         return Mono.justOrEmpty(known.runs().get(run))
-                .flatMap(object -> memory.lines.of(
+                .flatMap(object -> runs.of(
                         object.name().value(),
                         read(object.name(), IndexText::segments).map(segments -> {
                             Map<WalSegmentName, IndexLine> byName = new TreeMap<>();
@@ -217,9 +207,9 @@ final class LogIndex {
                 .then(forget(before));
     }
 
-    Mono<Void> keepGroup(String group, List<RunLog> runs, @Nullable Counted before) {
-        int segments = runs.stream().mapToInt(RunLog::segments).sum();
-        return put(next("groups/" + group, segments, before), GroupLog.text(group, runs), Instant.EPOCH)
+    Mono<Void> keepGroup(String group, List<RunLog> all, @Nullable Counted before) {
+        int segments = all.stream().mapToInt(RunLog::segments).sum();
+        return put(next("groups/" + group, segments, before), GroupLog.text(group, all), Instant.EPOCH)
                 .then(forget(before));
     }
 

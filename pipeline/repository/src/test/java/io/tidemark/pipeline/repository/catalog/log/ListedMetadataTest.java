@@ -78,7 +78,7 @@ final class ListedMetadataTest {
     }
 
     @Test
-    void logsThatShareTheirMemory_askTheStoreOnce() {
+    void logsThatShareTheIndex_askTheStoreOnce() {
         List<String> asked = new CopyOnWriteArrayList<>();
         SealedObjects counted = repository.objects(new ForwardingStore(repository.store()) {
             @Override
@@ -91,11 +91,10 @@ final class ListedMetadataTest {
                 return super.list(prefix).doOnSubscribe(any -> asked.add("list " + prefix));
             }
         });
-        IndexMemory memory = new IndexMemory();
+        ArchivedLog first = new ArchivedLog(counted, Backups.SYSTEM, Wal.SIZE);
 
         for (int number = 38; number <= 40; number++) {
-            ArchivedLog log =
-                    new ArchivedLog(counted, new StoredSegments(counted, Backups.SYSTEM), Wal.SIZE, null, memory);
+            ArchivedLog log = new ArchivedLog(counted, Backups.SYSTEM, Wal.SIZE).withIndexOf(first);
             assertThat(await(log.indexedSegments().find(Wal.segment(1, number)))
                             .facts()
                             .json())
