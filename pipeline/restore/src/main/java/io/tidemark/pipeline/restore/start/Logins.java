@@ -89,6 +89,7 @@ record Logins(ServerProcess server, Access access) {
     /** Counts the failures of {@code archive_command}. A recovery resets the server's counter. */
     LongSupplier failures() {
         List<DatabaseTrial.Login> logins = new ArrayList<>(all());
+        LongSupplier logged = server.log().counter("archive command failed");
         return () -> {
             AtomicLong count = new AtomicLong();
             while (!logins.isEmpty()) {
@@ -103,7 +104,7 @@ record Logins(ServerProcess server, Access access) {
                     logins.remove(0);
                 }
             }
-            return server.logged("archive command failed");
+            return logged.getAsLong();
         };
     }
 

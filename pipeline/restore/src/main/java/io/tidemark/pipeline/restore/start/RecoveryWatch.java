@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -77,6 +78,7 @@ public final class RecoveryWatch {
         ExpectedEnd expected = course.end();
         Instant begun = clock.instant();
         ServerProcess server = starting.get();
+        LongSupplier lowSettings = server.log().counter("because of insufficient parameter settings");
         Lsn redo = course.redo();
         long all = course.walBytes();
         long shown = 0;
@@ -90,7 +92,7 @@ public final class RecoveryWatch {
                 return recovered(promotion(server, expected, timeline.get()), timeline.get(), begun);
             }
             if (round % PAUSES_OF_A_LOOK == 0) {
-                requireNotStuck(server);
+                requireNotStuck(server, lowSettings);
                 Optional<Lsn> paused = look.at(server);
                 if (paused.isPresent()) {
                     require(server, expected.faultOf(paused.get()));
@@ -210,8 +212,8 @@ public final class RecoveryWatch {
     }
 
     /** A hot standby waits for ever if a setting is lower than it was on the origin. */
-    private static void requireNotStuck(ServerProcess server) {
-        if (server.logged("because of insufficient parameter settings") > 0) {
+    private static void requireNotStuck(ServerProcess server, LongSupplier lowSettings) {
+        if (lowSettings.getAsLong() > 0) {
             PostgresFailed failure =
                     failed(server, "recovery cannot go on, because a setting is lower than it was on the origin");
             server.stop();

@@ -9,18 +9,13 @@ import io.tidemark.pipeline.base.failure.SystemWords;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.base.host.OwnSession;
-import io.tidemark.pipeline.base.secret.QuotedSecrets;
 import io.tidemark.pipeline.postgres.PostmasterPid;
 import io.tidemark.pipeline.postgres.RunningServer;
 import io.tidemark.sinks.local.FileOwner;
 import java.io.IOException;
-import java.nio.channels.Channels;
-import java.nio.channels.SeekableByteChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -31,22 +26,18 @@ import reactor.core.publisher.Mono;
 
 /** A PostgreSQL server that this process has started. It goes on running when this process ends. Blocks. */
 public final class ServerProcess {
-    private static final int TAIL_BYTES = 64 << 10;
-    private static final int SHOWN_LINES = 12;
     private static final Pattern REPLAYING = Pattern.compile("startup +(?:recovering|waiting for) ([0-9A-F]{24})");
 
     /** Null if another process has started the server. */
     private final @Nullable Process starter;
 
     private final Path data;
-    private final Path log;
-    private final long logBegin;
+    private final ServerLog log;
 
-    private ServerProcess(@Nullable Process starter, Path data, Path log, long logBegin) {
+    private ServerProcess(@Nullable Process starter, Path data, ServerLog log) {
         this.starter = starter;
         this.data = data;
         this.log = log;
-        this.logBegin = logBegin;
     }
 
     /**
@@ -62,14 +53,14 @@ public final class ServerProcess {
                 Files.createFile(
                         log, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
             }
-            long begin = Files.size(log);
+            ServerLog logged = new ServerLog(log, data);
             Process starter = OwnSession.of(command)
                     .directory(data.toFile())
                     .redirectInput(Path.of("/dev/null").toFile())
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
                     .start();
-            return new ServerProcess(starter, data, log, begin);
+            return new ServerProcess(starter, data, logged);
         } catch (IOException e) {
             throw new PostgresFailed("cannot start PostgreSQL on '" + data + "': " + SystemWords.of(e), e);
         }
@@ -78,7 +69,7 @@ public final class ServerProcess {
     /** Returns the server that runs in a directory, or starts it. */
     static ServerProcess running(List<String> command, Path data, Path log) {
         return RunningServer.runsIn(data)
-                ? new ServerProcess(null, data, log, log.toFile().length())
+                ? new ServerProcess(null, data, new ServerLog(log, data))
                 : launch(command, data, log);
     }
 
@@ -150,7 +141,7 @@ public final class ServerProcess {
     Optional<WalSegmentName> replaying() {
         return postmaster().flatMap(ProcessHandle::of).stream()
                 .flatMap(ProcessHandle::children)
-                .map(child -> REPLAYING.matcher(tail(Path.of("/proc", Long.toString(child.pid()), "cmdline"), 0)))
+                .map(child -> REPLAYING.matcher(title(child)))
                 .filter(Matcher::find)
                 .map(title -> title.group(1))
                 .filter(WalSegmentName::isName)
@@ -171,42 +162,19 @@ public final class ServerProcess {
         });
     }
 
-    /** Counts the lines with these words near the end of the log. */
-    long logged(String words) {
-        return logTail().lines().filter(line -> line.contains(words)).count();
-    }
-
-    /** Returns the end of what the server has logged since its start. With {@code logging_collector}, it continues in {@code log}. */
-    private String logTail() {
-        String text = tail(log, logBegin);
-        if (text.contains("logging collector")) {
-            text += newestCollected().map(file -> tail(file, 0)).orElse("");
-        }
-        return text;
-    }
-
-    List<String> lastLines() {
-        List<String> lines = logTail().lines().filter(line -> !line.isBlank()).toList();
-        return lines.stream()
-                .skip(Math.max(0, lines.size() - SHOWN_LINES))
-                .map(QuotedSecrets::inText)
-                .toList();
-    }
-
-    private Optional<Path> newestCollected() {
-        try (Stream<Path> files = Files.list(data.resolve("log"))) {
-            return files.max(Comparator.comparingLong(file -> file.toFile().lastModified()));
-        } catch (IOException elsewhere) {
-            return Optional.empty();
-        }
-    }
-
-    private static String tail(Path file, long begin) {
-        try (SeekableByteChannel channel = Files.newByteChannel(file)) {
-            channel.position(Math.max(begin, channel.size() - TAIL_BYTES));
-            return new String(Channels.newInputStream(channel).readNBytes(TAIL_BYTES), StandardCharsets.UTF_8);
+    private static String title(ProcessHandle process) {
+        try {
+            return WholeFile.SMALL.text(Path.of("/proc", Long.toString(process.pid()), "cmdline"));
         } catch (IOException gone) {
             return "";
         }
+    }
+
+    ServerLog log() {
+        return log;
+    }
+
+    List<String> lastLines() {
+        return log.lastLines();
     }
 }

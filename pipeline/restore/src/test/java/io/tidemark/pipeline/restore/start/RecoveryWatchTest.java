@@ -31,7 +31,7 @@ final class RecoveryWatchTest {
             Files.writeString(
                     log,
                     "WARNING:  hot standby is not possible because of insufficient parameter settings\n"
-                            + "FATAL:  the database system is starting up\n".repeat(100));
+                            + "FATAL:  the database system is starting up\n".repeat(100_000));
             Lsn end = Lsn.parse("0/3000100");
             Course course = new Course(
                     data,
