@@ -100,7 +100,7 @@ final class ChunkWork implements AutoCloseable {
         Findings apply(Read chunk);
     }
 
-    /** A chunk as it was read. If only some pages were read, the others are zeros in the slot, which pass the decryption and the checks. */
+    /** A chunk as it was read. If only some pages were read, the rest of the slot has the bytes of earlier chunks. */
     @FunctionalInterface
     interface Read {
         /** Removes pg_tde's encryption, if there is any and its key is known. */
@@ -121,16 +121,15 @@ final class ChunkWork implements AutoCloseable {
 
     private Decrypted decrypt(Chunk chunk, KnownFile known, Tools tools) {
         PagePatch patch = chunk.patch();
-        List<PageSpan> bare = patch != null && patch.plan().changed() == 0 ? List.of() : opened(chunk, tools);
+        List<PageSpan> bare = patch == null ? opened(chunk, tools) : openedPatch(chunk, patch, tools);
         return () -> patch == null ? check(chunk, known, bare, tools) : checkPatch(chunk, patch, bare, tools);
     }
 
     private Checked checkPatch(Chunk chunk, PagePatch patch, List<PageSpan> bare, Tools tools) {
         PagePlan plan = patch.plan();
         byte[] plain = chunk.slot().plain();
-        List<FailedPage> failed = plan.changed() > 0 && chunk.file().checksPages()
-                ? failed(chunk, plain, tools, page -> false)
-                : List.of();
+        List<FailedPage> failed =
+                chunk.file().checksPages() ? failed(chunk, plain, tools, page -> !patch.isRead(page)) : List.of();
         long[] digests =
                 patch.digests(page -> tools.digests.entry(kind, ByteBuffer.wrap(plain, page * pageBytes, pageBytes)));
         return () -> new Findings(partly(chunk, plan, tools), patch.bare(bare), digests, failed);
@@ -191,8 +190,7 @@ final class ChunkWork implements AutoCloseable {
         if (!(chunk.encryption() instanceof Encryption.Damaged damaged) || chunk.length() < pageBytes) {
             return slot.plain();
         }
-        tools.opener.open(
-                damaged.key(), chunk.file().block(chunk.firstPage()), slot.plain(), slot.packed(), chunk.length());
+        decrypted(chunk, damaged.key(), new PageSpan(0, chunk.length() / pageBytes), tools);
         return slot.packed();
     }
 
@@ -201,8 +199,7 @@ final class ChunkWork implements AutoCloseable {
         ChunkSlot slot = chunk.slot();
         int pages = chunk.length() / pageBytes;
         if (chunk.encryption() instanceof Encryption.OfRelation relation && pages > 0) {
-            List<PageSpan> bare = tools.opener.open(
-                    relation, chunk.file().block(chunk.firstPage()), slot.plain(), slot.packed(), chunk.length());
+            List<PageSpan> bare = decrypted(chunk, relation, new PageSpan(0, pages), tools);
             slot.swap();
             return bare;
         }
@@ -213,6 +210,29 @@ final class ChunkWork implements AutoCloseable {
         // A file that begins with zeros may turn out to be encrypted later. These pages then count as not encrypted.
         boolean isBare = pages > 0 && PageChecksum.isZero(slot.plain(), 0, chunk.length());
         return isBare ? List.of(new PageSpan(0, pages)) : List.of();
+    }
+
+    /** Does the same for the pages that were read. */
+    private List<PageSpan> openedPatch(Chunk chunk, PagePatch patch, Tools tools) {
+        List<PageSpan> read = patch.plan().changedRuns().stream()
+                .map(run -> new PageSpan(run.first(), run.count()))
+                .toList();
+        if (chunk.encryption() instanceof Encryption.OfRelation relation) {
+            List<PageSpan> bare = new ArrayList<>();
+            read.forEach(pages -> bare.addAll(decrypted(chunk, relation, pages, tools)));
+            chunk.slot().swap();
+            return bare;
+        }
+        boolean isBare = patch.plan().changedRuns().stream()
+                .allMatch(run ->
+                        PageChecksum.isZero(chunk.slot().plain(), run.first() * pageBytes, run.count() * pageBytes));
+        return isBare ? read : List.of();
+    }
+
+    /** Decrypts pages into the slot's packed array. Returns those that were not encrypted. */
+    private static List<PageSpan> decrypted(Chunk chunk, Encryption.OfRelation relation, PageSpan pages, Tools tools) {
+        ChunkSlot slot = chunk.slot();
+        return tools.opener.open(relation, chunk.file().block(chunk.firstPage()), slot.plain(), slot.packed(), pages);
     }
 
     private static int compressed(ChunkSlot slot, int length, Tools tools) {
@@ -228,7 +248,7 @@ final class ChunkWork implements AutoCloseable {
         return digests;
     }
 
-    /** @param isProven whether a page, counted from the chunk's start, is known to be right */
+    /** @param isProven whether a page, counted from the chunk's start, needs no check */
     private List<FailedPage> failed(Chunk chunk, byte[] bytes, Tools tools, IntPredicate isProven) {
         List<FailedPage> failed = new ArrayList<>(0);
         // Half a page at the end of a relation is a bad page.

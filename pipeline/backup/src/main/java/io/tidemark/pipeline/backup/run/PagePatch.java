@@ -52,6 +52,10 @@ public final class PagePatch {
         return plan;
     }
 
+    boolean isRead(int page) {
+        return read.get(page);
+    }
+
     /** Returns the digests of all pages, given a way to compute that of a page which was read. */
     public long[] digests(IntToLongFunction ofPage) {
         long[] all = digests.clone();
@@ -59,11 +63,10 @@ public final class PagePatch {
         return all;
     }
 
-    /** Returns all pages that are not encrypted, given those that were found in the chunk as it was read. */
+    /** Returns all pages that are not encrypted, given those that were found among the pages that were read. */
     public List<PageSpan> bare(List<PageSpan> found) {
         BitSet now = new BitSet();
         found.forEach(span -> now.set((int) span.firstPage(), (int) (span.firstPage() + span.count())));
-        now.and(read);
         BitSet all = (BitSet) bare.clone();
         all.andNot(read);
         all.or(now);

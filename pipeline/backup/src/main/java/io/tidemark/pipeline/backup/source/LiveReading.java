@@ -276,12 +276,9 @@ final class LiveReading implements AutoCloseable {
         return Chunk.read(progress(small.file()), slot, 0, length, ChunkEnd.OF_FILE);
     }
 
-    /** Reads only the changed pages of a chunk. May be called by any thread. */
+    /** Reads only the changed pages of a chunk, and leaves the rest of the slot as it is. May be called by any thread. */
     Piece read(Part.Stretch stretch, PagePatch patch) throws IOException {
         ChunkSlot slot = ChunkSlot.from(slots);
-        if (patch.plan().changed() > 0) {
-            Arrays.fill(slot.plain(), 0, stretch.length(), (byte) 0);
-        }
         for (PagePlan.Changed run : patch.plan().changedRuns()) {
             fill(slot, stretch, run.first() * shape.blockSize(), run.count() * shape.blockSize());
         }

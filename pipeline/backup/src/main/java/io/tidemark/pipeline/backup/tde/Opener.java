@@ -44,19 +44,22 @@ public final class Opener implements AutoCloseable {
     /**
      * Decrypts whole pages.
      *
-     * @param firstBlock number of the first page in the relation fork
-     * @param length of all pages together; both arrays must have room for it
-     * @return the pages, counted from 0, that were not encrypted and were copied as they are; mostly zeros
+     * @param firstBlock number in the relation fork of the page at the start of the arrays
+     * @param wanted counted from the start of the arrays. The other pages are not touched
+     * @return the pages, counted in the same way, that were not encrypted and were copied as they are; mostly zeros
      */
-    public List<PageSpan> open(OfRelation relation, long firstBlock, byte[] from, byte[] to, int length) {
+    public List<PageSpan> open(OfRelation relation, long firstBlock, byte[] from, byte[] to, PageSpan wanted) {
         RelationCipher cipher = cipher(relation.key());
-        ByteBuffer pages = ByteBuffer.wrap(from, 0, length);
-        ByteBuffer plain = ByteBuffer.wrap(to, 0, length);
+        int first = (int) wanted.firstPage();
+        int end = first + (int) wanted.count();
+        int offset = first * RelationCipher.PAGE_BYTES;
+        int length = (end - first) * RelationCipher.PAGE_BYTES;
+        ByteBuffer pages = ByteBuffer.wrap(from, offset, length);
+        ByteBuffer plain = ByteBuffer.wrap(to, offset, length);
         List<PageSpan> bare = List.of();
-        int count = length / RelationCipher.PAGE_BYTES;
         int bareSince = -1;
-        for (int page = 0; page <= count; page++) {
-            boolean isBare = page < count
+        for (int page = first; page <= end; page++) {
+            boolean isBare = page < end
                     && cipher.decrypt(relation.fork(), firstBlock + page, pages, plain) != PageForm.ENCRYPTED;
             if (isBare && bareSince < 0) {
                 bareSince = page;

@@ -243,6 +243,47 @@ final class SummarizedBackupTest {
     }
 
     @Test
+    void namedPagesOfAnEncryptedFile_areDecryptedInTheirPlaces() throws IOException {
+        EncryptedCluster encrypted = EncryptedCluster.lay(bench, TdeSet.bundled("basic"));
+        String file = "base/5/" + EncryptedCluster.SEQUENCE;
+        writeEncrypted(encrypted, file, 140, 150);
+        byte[] before = Files.readAllBytes(bench.cluster.path(file));
+        run();
+        writeEncrypted(encrypted, file, 301, 400);
+        int[] named = {140, 300, 301, 302, 511};
+        summarize(new MadeSummary().main(EncryptedCluster.SEQUENCE, NO_LIMIT, named));
+
+        BackupResult next = run();
+
+        BackupLabel label = next.header().label();
+        byte[] expected = withPages(
+                before, file, page -> page < FIRST_CHUNK || Arrays.stream(named).anyMatch(one -> one == page));
+        assertThat(next.badFiles()).isEmpty();
+        assertThat(EncryptedCluster.layout(shelf, label, shelf.file(label, file))
+                        .zeros())
+                .containsExactly(new PageSpan(150, 1), new PageSpan(301, 1));
+        assertThat(Arrays.mismatch(EncryptedCluster.closedAgain(shelf, label, shelf.file(label, file)), expected))
+                .isEqualTo(-1);
+    }
+
+    /** Writes new pages. pg_tde does not encrypt the zeros with which a file is extended. */
+    private void writeEncrypted(EncryptedCluster encrypted, String file, int... zeros) throws IOException {
+        bench.cluster.relation(file, 0, PAGES);
+        ByteBuffer plain = ByteBuffer.wrap(Files.readAllBytes(bench.cluster.path(file)));
+        ByteBuffer pages = ByteBuffer.allocate(PAGES * PAGE);
+        try (InternalKey key = encrypted.key(EncryptedCluster.SEQUENCE);
+                RelationCipher cipher = new RelationCipher(key)) {
+            for (int page = 0; page < PAGES; page++) {
+                cipher.encrypt(ForkNumber.MAIN, page, plain, pages);
+            }
+        }
+        for (int page : zeros) {
+            pages.put(page * PAGE, new byte[PAGE]);
+        }
+        bench.cluster.write(file, pages.array());
+    }
+
+    @Test
     void namedPage_hasItsChecksumVerified() throws IOException {
         run();
         bench.cluster.damage(TABLE, 300);
