@@ -8,6 +8,7 @@ from .server import CLIENTS, PROGRAMS
 
 WRAPPERS = ("pg_tde_archive_decrypt", "pg_tde_restore_encrypt")
 SERVERS = {"bucket": "versitygw or MinIO", "kmip": "PyKMIP's pykmip-server", "sftp": "OpenSSH's sshd"}
+FUSE = "/dev/fuse"
 
 
 def find_servers(given: argparse.Namespace) -> None:
@@ -19,7 +20,7 @@ def find_servers(given: argparse.Namespace) -> None:
 
 
 def faults(given: argparse.Namespace) -> list[str]:
-    """Says which programs the current user cannot run, and what to do about each."""
+    """Says which programs and devices the current user cannot use, and what to do about each."""
     found = _of_postgres(given)
     if given.peer == "pgbackrest" and not can_run(given.pgbackrest):
         found.append(f"cannot run {given.pgbackrest}: install the package pgbackrest, or give --pgbackrest PROGRAM or --peer none")
@@ -31,6 +32,8 @@ def faults(given: argparse.Namespace) -> list[str]:
         program = getattr(given, option, None)
         if program and not can_run(program):
             found.append(f"cannot run {program}: give {what} to --{option}")
+    if (given.scenario == "day" or getattr(given, "instant", False)) and not os.access(FUSE, os.R_OK | os.W_OK):
+        found.append(f"cannot open {FUSE}, which an instant recovery needs: install the package fuse3, and let this user read and write the device")
     return found
 
 

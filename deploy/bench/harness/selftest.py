@@ -1,5 +1,6 @@
 """Tests that the harness measures correctly. Needs only Python, and checks no durations."""
 
+import argparse
 import contextlib
 import io
 import json
@@ -11,9 +12,10 @@ import sys
 import tempfile
 import threading
 import unittest
+from unittest import mock
 from xml.etree import ElementTree
 
-from harness import chart, day
+from harness import chart, day, programs
 from harness.bucket import Relay
 from harness.day_tools import Backup, lsn
 from harness.figures import Figure, alternated, paired_ratio
@@ -218,6 +220,11 @@ class Mistakes(unittest.TestCase):
 
     def test_wrong_clients_are_not_blamed_on_the_server(self):
         self.assertRegex(self.refusal("stack", "--clients", "/nowhere"), "cannot run /nowhere/.* to --clients$")
+
+    def test_a_day_without_fuse_is_refused_before_it_makes_a_database(self):
+        given = argparse.Namespace(scenario="day", postgres=self.bin, clients=self.bin, pg_tde=False, peer="none", tidemark="/bin/false")
+        with mock.patch.object(programs, "FUSE", os.path.join(self.bin, "fuse")):
+            self.assertRegex("\n".join(programs.faults(given)), "^cannot open .*/fuse, which an instant recovery needs")
 
     def test_the_stack_needs_perconas_wrappers(self):
         os.remove(os.path.join(self.bin, "pg_tde_restore_encrypt"))
