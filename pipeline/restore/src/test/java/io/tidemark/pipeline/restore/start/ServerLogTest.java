@@ -20,7 +20,7 @@ final class ServerLogTest {
 
         for (int cut = 0; cut <= WORDS.length(); cut++) {
             Files.writeString(output, "LOG:  " + WORDS.substring(0, cut), APPEND);
-            counter.getAsLong();
+            assertThat(counter.getAsLong()).isEqualTo(cut < WORDS.length() ? cut : cut + 1);
             Files.writeString(output, WORDS.substring(cut) + "\n", APPEND);
             assertThat(counter.getAsLong()).isEqualTo(cut + 1);
         }
