@@ -121,7 +121,7 @@ final class ChunkWork implements AutoCloseable {
 
     private Decrypted decrypt(Chunk chunk, KnownFile known, Tools tools) {
         PagePatch patch = chunk.patch();
-        List<PageSpan> bare = patch == null ? opened(chunk, tools) : openedPatch(chunk, patch, tools);
+        List<PageSpan> bare = opened(chunk, tools);
         return () -> patch == null ? check(chunk, known, bare, tools) : checkPatch(chunk, patch, bare, tools);
     }
 
@@ -194,39 +194,36 @@ final class ChunkWork implements AutoCloseable {
         return slot.packed();
     }
 
-    /** Decrypts what the slot holds. Returns the pages that were not encrypted. */
+    /** Decrypts what was read into the slot. Returns the pages that were not encrypted. */
     private List<PageSpan> opened(Chunk chunk, Tools tools) {
         ChunkSlot slot = chunk.slot();
-        int pages = chunk.length() / pageBytes;
-        if (chunk.encryption() instanceof Encryption.OfRelation relation && pages > 0) {
-            List<PageSpan> bare = decrypted(chunk, relation, new PageSpan(0, pages), tools);
-            slot.swap();
-            return bare;
-        }
         if (chunk.encryption() instanceof Encryption.OfWal wal) {
             tools.opener.open(wal, chunk.firstPage() * pageBytes, slot.plain(), chunk.length());
             return List.of();
         }
-        // A file that begins with zeros may turn out to be encrypted later. These pages then count as not encrypted.
-        boolean isBare = pages > 0 && PageChecksum.isZero(slot.plain(), 0, chunk.length());
-        return isBare ? List.of(new PageSpan(0, pages)) : List.of();
-    }
-
-    /** Does the same for the pages that were read. */
-    private List<PageSpan> openedPatch(Chunk chunk, PagePatch patch, Tools tools) {
-        List<PageSpan> read = patch.plan().changedRuns().stream()
-                .map(run -> new PageSpan(run.first(), run.count()))
-                .toList();
-        if (chunk.encryption() instanceof Encryption.OfRelation relation) {
+        List<PageSpan> read = pagesRead(chunk);
+        if (chunk.encryption() instanceof Encryption.OfRelation relation && !read.isEmpty()) {
             List<PageSpan> bare = new ArrayList<>();
             read.forEach(pages -> bare.addAll(decrypted(chunk, relation, pages, tools)));
-            chunk.slot().swap();
+            slot.swap();
             return bare;
         }
-        boolean isBare = patch.plan().changedRuns().stream()
-                .allMatch(run ->
-                        PageChecksum.isZero(chunk.slot().plain(), run.first() * pageBytes, run.count() * pageBytes));
+        // A file that begins with zeros may turn out to be encrypted later. These pages then count as not encrypted.
+        boolean isBare = read.stream()
+                .allMatch(pages -> PageChecksum.isZero(
+                        slot.plain(), (int) pages.firstPage() * pageBytes, (int) pages.count() * pageBytes));
         return isBare ? read : List.of();
+    }
+
+    /** Returns the whole pages that were read, counted from the chunk's start. */
+    private List<PageSpan> pagesRead(Chunk chunk) {
+        PagePatch patch = chunk.patch();
+        if (patch == null) {
+            return chunk.length() < pageBytes ? List.of() : List.of(new PageSpan(0, chunk.length() / pageBytes));
+        }
+        return patch.plan().changedRuns().stream()
+                .map(run -> new PageSpan(run.first(), run.count()))
+                .toList();
     }
 
     /** Decrypts pages into the slot's packed array. Returns those that were not encrypted. */
