@@ -169,7 +169,7 @@ public final class RecoveryWatch {
     }
 
     private IntegrityFailed stopped(ServerProcess server, String fault) {
-        List<String> said = server.lastLines();
+        List<String> said = server.log().lastLines();
         boolean ended = within(
                 TO_STOP,
                 () -> {
@@ -222,7 +222,7 @@ public final class RecoveryWatch {
     }
 
     private static PostgresFailed failed(ServerProcess server, String what) {
-        List<String> said = server.lastLines();
+        List<String> said = server.log().lastLines();
         return new PostgresFailed(
                 what + cause(said).map(": "::concat).orElse(""),
                 "the lines above are the end of its log",

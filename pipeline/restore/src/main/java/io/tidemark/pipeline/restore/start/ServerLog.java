@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What a server logs from now on: its own output and, with {@code logging_collector}, the files in {@code log}. Blocks. */
+/** Reads what a server logs after this object was made: its own output and, with {@code logging_collector}, the files in {@code log}. Blocks. */
 final class ServerLog {
     private static final int PIECE_BYTES = 64 << 10;
     private static final int SHOWN_LINES = 12;
@@ -33,7 +33,10 @@ final class ServerLog {
         this.begins = files().collect(Collectors.toMap(file -> file, ServerLog::length, Math::min));
     }
 
-    /** Returns a counter of these words. Each call of it reads only what is new. Not thread-safe. */
+    /**
+     * Returns a function that counts the log's lines with these words. Each call reads the lines that were written since the last call,
+     * and returns the total. The function is not thread-safe.
+     */
     LongSupplier counter(String words) {
         return new Counter(words);
     }

@@ -173,8 +173,4 @@ public final class ServerProcess {
     ServerLog log() {
         return log;
     }
-
-    List<String> lastLines() {
-        return log.lastLines();
-    }
 }

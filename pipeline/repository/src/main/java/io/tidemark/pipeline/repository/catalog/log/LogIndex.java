@@ -31,7 +31,7 @@ import reactor.core.publisher.Mono;
  * The index of a system's log. It is a cache with one object for each directory of segments, one for each 256 directories, and
  * one for each segment that had to be read. An object that cannot be read counts as missing.
  *
- * <p>An instance remembers what it has read, so it misses later changes.
+ * <p>Each instance caches the listings and objects that it reads. To see later changes in the store, make a new instance.
  */
 final class LogIndex {
     /** So many hexadecimal digits of their names are the same for 256 directories. */
