@@ -15,6 +15,7 @@ import io.tidemark.pipeline.rescue.CopyScope;
 import io.tidemark.pipeline.rescue.ExtractOperation;
 import io.tidemark.pipeline.rescue.RefusalHints;
 import io.tidemark.pipeline.rescue.scratch.ExportOutput;
+import io.tidemark.pipeline.rescue.scratch.RowCondition;
 import io.tidemark.pipeline.rescue.scratch.ScriptFrame;
 import io.tidemark.pipeline.rescue.scratch.TableExport;
 import io.tidemark.pipeline.restore.RestoreSources;
@@ -57,6 +58,14 @@ public final class ExtractCommand implements Verb {
             description =
                     "The table, as in SQL: shop.orders, or with its database crm.shop.orders; may be repeated. Partitions come with it. With --undo: only these tables.")
     List<String> tables = List.of();
+
+    @Option(
+            names = "--where",
+            paramLabel = "CONDITION",
+            description =
+                    "Only the rows that match this SQL condition: 'customer_id = 42'. With --undo, a row counts if it matches before or after; --dry-run then shows its history.")
+    @Nullable
+    String condition;
 
     @Mixin
     OutOptions where = new OutOptions();
@@ -171,7 +180,11 @@ public final class ExtractCommand implements Verb {
         undoing.run(
                 context,
                 asked,
-                new UndoOptions.Wanted(named, names, where, scope(), typed(), wayOut(), dumping.dryRun));
+                new UndoOptions.Wanted(named, names, condition(), where, scope(), typed(), wayOut(), dumping.dryRun));
+    }
+
+    private @Nullable RowCondition condition() {
+        return condition == null ? null : new RowCondition(condition);
     }
 
     /** A file *.sql or *.csv shows that the user has forgotten --table, or expects a schema in a format that it cannot have. */

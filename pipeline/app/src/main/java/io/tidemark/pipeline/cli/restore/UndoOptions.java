@@ -15,6 +15,7 @@ import io.tidemark.pipeline.repository.json.Json;
 import io.tidemark.pipeline.rescue.CopyScope;
 import io.tidemark.pipeline.rescue.RefusalHints;
 import io.tidemark.pipeline.rescue.UndoOperation;
+import io.tidemark.pipeline.rescue.scratch.RowCondition;
 import io.tidemark.pipeline.rescue.scratch.ScriptFrame;
 import io.tidemark.pipeline.rescue.undo.Undo;
 import io.tidemark.pipeline.restore.RestoreSources;
@@ -69,6 +70,7 @@ final class UndoOptions {
     record Wanted(
             List<String> databases,
             List<WantedName> tables,
+            @Nullable RowCondition condition,
             OutOptions where,
             CopyScope scope,
             OwnCommand typed,

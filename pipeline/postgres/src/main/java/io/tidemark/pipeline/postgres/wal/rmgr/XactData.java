@@ -7,7 +7,9 @@ import io.tidemark.pipeline.postgres.wal.Subtransactions;
 import io.tidemark.pipeline.postgres.wal.WalRecord;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +48,14 @@ public sealed interface XactData extends MainData {
     /** Returns the tables of which a commit is known to drop a column. It has only a hash of the column's name. */
     static Set<Table> tablesLosingColumns(WalRecord record) {
         return DroppedColumns.tablesIn(record);
+    }
+
+    /**
+     * Returns the relations whose rows in the catalogs a commit changes, each with the numbers of the columns that it adds, drops or alters in any way.
+     * A relation may be there only because of ANALYZE. A commit with very many changes may have more.
+     */
+    static Map<Table, SortedSet<Integer>> changedColumns(WalRecord record) {
+        return ChangedColumns.of(record);
     }
 
     /** A table by its OID and that of its database. */
