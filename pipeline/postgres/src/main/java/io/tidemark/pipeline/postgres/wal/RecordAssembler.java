@@ -193,14 +193,14 @@ final class RecordAssembler implements RecordTaker {
      */
     private boolean namesAnObject() {
         List<BlockReference> blocks = parts.blocks();
-        if (header == null
-                || header.resourceManager() != RmgrId.HEAP.number() && header.resourceManager() != RmgrId.BTREE.number()
-                || blocks.isEmpty()
-                || parts.blockDataBytes() > MOST_BLOCK_BYTES) {
+        if (header == null || blocks.isEmpty() || parts.blockDataBytes() > MOST_BLOCK_BYTES) {
             return false;
         }
-        // pg_database may have any file, but it is always among the few tables that all databases share.
         RelFileLocator file = blocks.get(0).relation();
+        if (header.resourceManager() != RmgrId.HEAP.number() && header.resourceManager() != RmgrId.BTREE.number()) {
+            return reading.isMovedCatalog(file.relation());
+        }
+        // pg_database may have any file, but it is always among the few tables that all databases share.
         return isNaming((int) file.relation())
                 || file.database() == 0 && header.resourceManager() == RmgrId.HEAP.number();
     }

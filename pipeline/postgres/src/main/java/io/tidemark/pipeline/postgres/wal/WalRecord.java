@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param mainDataLength bytes of main data in the record
  * @param mainData lent until the reader's consumer returns: all of it, or its beginning up to the reader's limit
  * @param blockBytes lent like {@code mainData}: the image and the data of each block, one after the other. Empty, except for
- *     records that change {@code pg_class}, {@code pg_namespace} or {@code pg_database}, or their indexes.
+ *     records that change {@code pg_class}, {@code pg_namespace} or {@code pg_database}, or their indexes, and for the files that the reader was given.
  * @param longEnd the content of a commit or an abort whose {@code mainData} is not whole; null for all other records
  */
 public record WalRecord(

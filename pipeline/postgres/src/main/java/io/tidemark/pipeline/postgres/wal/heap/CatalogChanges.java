@@ -1,12 +1,9 @@
 package io.tidemark.pipeline.postgres.wal.heap;
 
-import io.tidemark.pipeline.postgres.wal.BlockImage;
-import io.tidemark.pipeline.postgres.wal.BlockReference;
 import io.tidemark.pipeline.postgres.wal.RmgrId;
 import io.tidemark.pipeline.postgres.wal.WalRecord;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -52,15 +49,14 @@ public final class CatalogChanges {
 
     private boolean lacksRow;
 
-    /** The bytes that a record has for a block. */
-    private record Part(BlockReference block, @Nullable ByteBuffer page, ByteBuffer data) {}
-
     /** @return empty for a record that names nothing, or contains only a part of the new row */
     public Optional<CatalogChange> of(WalRecord record) {
-        if (!record.blockBytes().hasRemaining()) {
+        if (!record.blockBytes().hasRemaining()
+                || !(record.resourceManager().equals(RmgrId.HEAP)
+                        || record.resourceManager().equals(RmgrId.BTREE))) {
             return Optional.empty();
         }
-        List<Part> parts = parts(record);
+        List<BlockBytes> parts = BlockBytes.of(record);
         if (parts.isEmpty()) {
             return Optional.empty();
         }
@@ -95,10 +91,10 @@ public final class CatalogChanges {
                 || main.limit() < 2) {
             return Optional.empty();
         }
-        return parts(record).stream().findFirst().flatMap(part -> columns(part, main.getShort(0) & 0xffff));
+        return BlockBytes.of(record).stream().findFirst().flatMap(part -> columns(part, main.getShort(0) & 0xffff));
     }
 
-    private Optional<CatalogChange> row(WalRecord record, Part part) {
+    private Optional<CatalogChange> row(WalRecord record, BlockBytes part) {
         NamingCatalog catalog =
                 NamingCatalog.ofTable(part.block().relation().relation()).orElse(null);
         ByteBuffer main = record.mainData().order(ByteOrder.LITTLE_ENDIAN);
@@ -119,7 +115,7 @@ public final class CatalogChanges {
                 .map(row -> new CatalogChange(catalog, part.block().relation().database(), row));
     }
 
-    private static Optional<ByteBuffer> columns(Part part, int number) {
+    private static Optional<ByteBuffer> columns(BlockBytes part, int number) {
         ByteBuffer data = part.data();
         if (data.remaining() > HEADER_IN_LOG) {
             int from = HEADER_IN_LOG + (data.get(data.position() + 4) & 0xff) - HEADER_IN_PAGE;
@@ -127,7 +123,7 @@ public final class CatalogChanges {
                     ? Optional.empty()
                     : Optional.of(data.slice(data.position() + from, data.remaining() - from));
         }
-        return Optional.ofNullable(part.page())
+        return Optional.ofNullable(pageWithoutData(part))
                 .flatMap(page -> new HeapPage(page).row(number))
                 .map(HeapRow::columns);
     }
@@ -139,13 +135,13 @@ public final class CatalogChanges {
         }
     }
 
-    private Optional<CatalogChange> entry(WalRecord record, List<Part> parts) {
+    private Optional<CatalogChange> entry(WalRecord record, List<BlockBytes> parts) {
         MovedRow row = moved.get(record.xid());
         if (row == null || !row.isIndexed(parts.get(0).block().relation())) {
             return Optional.empty();
         }
-        for (Part part : parts) {
-            ByteBuffer page = part.page();
+        for (BlockBytes part : parts) {
+            ByteBuffer page = pageWithoutData(part);
             ByteBuffer data = part.data();
             if (record.operation() == INSERT_INTO_LIST && data.remaining() > Short.BYTES) {
                 data = data.slice(Short.BYTES, data.remaining() - Short.BYTES).order(data.order());
@@ -162,25 +158,7 @@ public final class CatalogChanges {
         return change;
     }
 
-    private static List<Part> parts(WalRecord record) {
-        ByteBuffer bytes = record.blockBytes();
-        List<Part> parts = new ArrayList<>(record.blocks().size());
-        int at = bytes.position();
-        for (BlockReference block : record.blocks()) {
-            BlockImage image = block.image();
-            int imageBytes = image == null ? 0 : image.length();
-            if (at + imageBytes + block.dataLength() > bytes.limit()) {
-                return List.of();
-            }
-            ByteBuffer page = image == null || block.dataLength() > 0
-                    ? null
-                    : PageImage.page(image, bytes.slice(at, imageBytes)).orElse(null);
-            parts.add(new Part(
-                    block,
-                    page,
-                    bytes.slice(at + imageBytes, block.dataLength()).order(ByteOrder.LITTLE_ENDIAN)));
-            at += imageBytes + block.dataLength();
-        }
-        return parts;
+    private static @Nullable ByteBuffer pageWithoutData(BlockBytes part) {
+        return part.data().hasRemaining() ? null : part.page();
     }
 }

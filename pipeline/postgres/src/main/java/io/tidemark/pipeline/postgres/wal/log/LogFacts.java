@@ -116,6 +116,16 @@ public record LogFacts(
             return xid >= least && xid <= greatest;
         }
 
+        /** Returns whether the IDs may have wrapped around, so that it is not known which one is the oldest. */
+        public boolean wraps() {
+            return greatest - least > Integer.MAX_VALUE;
+        }
+
+        /** Returns whether one of the transactions may be this one, or have begun after it. */
+        public boolean reaches(long xid) {
+            return wraps() || (int) (greatest - xid) >= 0;
+        }
+
         XidRange and(XidRange other) {
             return new XidRange(Math.min(least, other.least), Math.max(greatest, other.greatest));
         }

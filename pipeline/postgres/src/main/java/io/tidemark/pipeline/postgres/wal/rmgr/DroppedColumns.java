@@ -7,11 +7,14 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tells from a commit whether its transaction has dropped a column. DROP COLUMN gives the column a name with its number. The commit
@@ -26,18 +29,22 @@ final class DroppedColumns {
     private static final int[] MIXING = {4, 6, 8, 16, 19, 4};
     private static final int[] FINISHING = {14, 11, 25, 16, 4, 14, 24};
 
-    private static final Set<Integer> NEW_NAMES = IntStream.rangeClosed(1, MOST_COLUMNS)
-            .mapToObj(number -> hash(("........pg.dropped." + number + "........").getBytes(StandardCharsets.US_ASCII)))
-            .collect(Collectors.toUnmodifiableSet());
+    /** The number of each column, by the hash of the name that it gets when it is dropped. */
+    private static final Map<Integer, Integer> NEW_NAMES = IntStream.rangeClosed(1, MOST_COLUMNS)
+            .boxed()
+            .collect(Collectors.toUnmodifiableMap(
+                    number -> hash(("........pg.dropped." + number + "........").getBytes(StandardCharsets.US_ASCII)),
+                    number -> number));
 
     private DroppedColumns() {}
 
     /** Returns false only if the commit drops no column of any table. */
     static boolean mayBeIn(WalRecord record) {
-        return !tablesIn(record).isEmpty() || !ChangedRows.areAllHeld(record);
+        return !in(record).isEmpty() || !ChangedRows.areAllHeld(record);
     }
 
-    static Set<XactData.Table> tablesIn(WalRecord record) {
+    /** Returns the numbers of the dropped columns of each table. */
+    static Map<XactData.Table, SortedSet<Integer>> in(WalRecord record) {
         List<ChangedRows.Message> all = ChangedRows.all(record);
         List<ChangedRows.Message> tables = all.stream()
                 .filter(ChangedRows.Message::isOfRelation)
@@ -46,13 +53,17 @@ final class DroppedColumns {
         int[] hashes = tables.stream()
                 .mapToInt(table -> ChangedRows.hash(table.hash()))
                 .toArray();
-        Set<XactData.Table> found = new LinkedHashSet<>();
+        Map<XactData.Table, SortedSet<Integer>> found = new LinkedHashMap<>();
         for (int i = 1; i < all.size(); i++) {
             if (all.get(i).cache() >= 0 && all.get(i).cache() == all.get(i - 1).cache()) {
                 for (int t = 0; t < hashes.length; t++) {
-                    if (isOfNewName(all.get(i), hashes[t])) {
+                    Integer column = numberIn(all.get(i), hashes[t]);
+                    if (column != null) {
                         ChangedRows.Message table = tables.get(t);
-                        found.add(new XactData.Table(table.database(), Integer.toUnsignedLong(table.hash())));
+                        found.computeIfAbsent(
+                                        new XactData.Table(table.database(), Integer.toUnsignedLong(table.hash())),
+                                        any -> new TreeSet<>())
+                                .add(column);
                     }
                 }
             }
@@ -60,8 +71,9 @@ final class DroppedColumns {
         return found;
     }
 
-    private static boolean isOfNewName(ChangedRows.Message message, int ofTable) {
-        return NEW_NAMES.contains(Integer.rotateRight(message.hash() ^ ofTable, Byte.SIZE));
+    /** Returns null unless the message has the new name of a dropped column. */
+    private static @Nullable Integer numberIn(ChangedRows.Message message, int ofTable) {
+        return NEW_NAMES.get(Integer.rotateRight(message.hash() ^ ofTable, Byte.SIZE));
     }
 
     static boolean include(WalRecord record, long database, long table, byte[] column) {
@@ -70,7 +82,7 @@ final class DroppedColumns {
         for (ChangedRows.Message message : ChangedRows.of(record, database)) {
             if (before != null
                     && before.cache() == message.cache()
-                    && isOfNewName(message, ofTable)
+                    && numberIn(message, ofTable) != null
                     && Integer.rotateRight(before.hash() ^ ofTable, Byte.SIZE) == hash(column)) {
                 return true;
             }

@@ -47,7 +47,12 @@ public sealed interface XactData extends MainData {
 
     /** Returns the tables of which a commit is known to drop a column. It has only a hash of the column's name. */
     static Set<Table> tablesLosingColumns(WalRecord record) {
-        return DroppedColumns.tablesIn(record);
+        return droppedColumns(record).keySet();
+    }
+
+    /** Returns the same tables, each with the numbers of the dropped columns. */
+    static Map<Table, SortedSet<Integer>> droppedColumns(WalRecord record) {
+        return DroppedColumns.in(record);
     }
 
     /**
