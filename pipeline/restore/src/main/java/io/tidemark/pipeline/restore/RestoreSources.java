@@ -3,6 +3,8 @@ package io.tidemark.pipeline.restore;
 import static io.tidemark.pipeline.base.control.Await.await;
 import static io.tidemark.pipeline.base.control.Await.awaitOptional;
 
+import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.config.KeySettings;
 import io.tidemark.pipeline.base.config.RepositorySettings;
@@ -32,6 +34,7 @@ import io.tidemark.pipeline.search.before.Candidates;
 import io.tidemark.pipeline.search.before.TurningPoint;
 import io.tidemark.pipeline.search.before.UndonePeriod;
 import io.tidemark.pipeline.search.before.UndoneStatement;
+import io.tidemark.pipeline.search.find.WrittenTransaction;
 import io.tidemark.sinks.StoreException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -125,12 +128,20 @@ public final class RestoreSources implements AutoCloseable {
 
     /** Returns the request with a turning point as its target. The server is promoted, because a paused one would keep the locks of that transaction. */
     public static RestoreRequest before(TurningPoint point, RestoreRequest asked) {
-        return asked.endingBefore(point.position())
-                .withSystem(point.system())
+        return before(point.position(), point.system(), point.along(), asked);
+    }
+
+    /** Does the same for the start of a period. */
+    public static RestoreRequest before(UndonePeriod.Found period, RestoreRequest asked) {
+        return before(period.commits().first(), period.system(), period.along(), asked);
+    }
+
+    private static RestoreRequest before(
+            Lsn position, SystemIdentifier system, TimelineId along, RestoreRequest asked) {
+        return asked.endingBefore(position)
+                .withSystem(system)
                 .withTimeline(
-                        asked.goal().timeline() == null
-                                ? point.along()
-                                : asked.goal().timeline());
+                        asked.goal().timeline() == null ? along : asked.goal().timeline());
     }
 
     /** Returns the systems in which a statement is searched: production, and then those before it. */
@@ -204,14 +215,22 @@ public final class RestoreSources implements AutoCloseable {
 
     /** Finds the last moment before a statement; see {@link StatementSearch#find}. */
     public TurningPoint turningPoint(RestoreRequest request, UndoneStatement statement, Candidates.Choice choice) {
-        return new StatementSearch(site, cluster, repositories, this::opening, request.goal(), searchedSystems(request))
-                .find(statement, choice);
+        return search(request).find(statement, choice);
     }
 
     /** Does the same for the transactions of a period. */
     public UndonePeriod.Found period(RestoreRequest request, UndonePeriod period, UndoneStatement.Reach reach) {
-        return new StatementSearch(site, cluster, repositories, this::opening, request.goal(), searchedSystems(request))
-                .find(period, reach);
+        return search(request).find(period, reach);
+    }
+
+    /** Returns the rows and the DDL of the transaction that commits at a position. */
+    public WrittenTransaction transaction(RestoreRequest request, long xid, Lsn commit) {
+        return search(request).find(xid, commit);
+    }
+
+    private StatementSearch search(RestoreRequest request) {
+        return new StatementSearch(
+                site, cluster, repositories, this::opening, request.goal(), searchedSystems(request));
     }
 
     /**

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.restore;
 import static io.tidemark.pipeline.base.control.Await.await;
 import static java.util.Objects.requireNonNull;
 
+import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.config.RepositorySettings;
 import io.tidemark.pipeline.base.config.Requirement;
@@ -22,6 +23,7 @@ import io.tidemark.pipeline.search.before.TurningPoint;
 import io.tidemark.pipeline.search.before.TurningPointSearch;
 import io.tidemark.pipeline.search.before.UndonePeriod;
 import io.tidemark.pipeline.search.before.UndoneStatement;
+import io.tidemark.pipeline.search.find.WrittenTransaction;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -71,6 +73,14 @@ record StatementSearch(
                 reach,
                 () -> false,
                 (repository, along) -> TurningPointSearch.find(repository, systems, along, period, site.cpu()));
+    }
+
+    /** Does the same for one transaction, whose commit is known to be archived. */
+    WrittenTransaction find(long xid, Lsn commit) {
+        return search(
+                UndoneStatement.Reach.ARCHIVE,
+                () -> false,
+                (repository, along) -> TurningPointSearch.find(repository, systems, along, xid, commit, site.cpu()));
     }
 
     /** @param wasAsked whether a person has seen the matches of one repository */

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /** Prints the result of {@code wal find}: the events, which WAL was searched, and restore commands. */
 final class WalFindText {
     private static final int TABLES_SHOWN = 10;
+    private static final int DDL_SHOWN = 30;
 
     private final WalQueryOperation.Searched answer;
     private final String sought;
@@ -49,6 +50,7 @@ final class WalFindText {
             for (WrittenTransaction one : answer.found().transactions()) {
                 row(table, one.time(), one.last(), one.xid(), what(one));
                 rows(one.tables()).forEach(line -> table.row("", "", "", "", "  " + line));
+                shortened(one.ddl().lines(), DDL_SHOWN).forEach(line -> table.row("", "", "", "", "  " + line));
                 if (!one.rowsComplete()) {
                     table.row(
                             "",
@@ -105,10 +107,17 @@ final class WalFindText {
     }
 
     private static List<String> rows(List<TableRows> tables) {
-        List<String> lines = new ArrayList<>();
-        tables.stream().limit(TABLES_SHOWN).forEach(one -> lines.add(one.table() + ": " + TableRows.counts(one::of)));
-        if (tables.size() > TABLES_SHOWN) {
-            lines.add("and " + (tables.size() - TABLES_SHOWN) + " more: --json shows all");
+        return shortened(
+                tables.stream()
+                        .map(one -> one.table() + ": " + TableRows.counts(one::of))
+                        .toList(),
+                TABLES_SHOWN);
+    }
+
+    private static List<String> shortened(List<String> all, int most) {
+        List<String> lines = new ArrayList<>(all.subList(0, Math.min(most, all.size())));
+        if (all.size() > most) {
+            lines.add("and " + (all.size() - most) + " more: --json shows all");
         }
         return lines;
     }

@@ -19,6 +19,7 @@ import io.tidemark.pipeline.search.find.LogSearch;
 import io.tidemark.pipeline.search.find.TimeWindow;
 import io.tidemark.pipeline.search.find.WrittenTransaction;
 import io.tidemark.pipeline.search.names.WantedName;
+import io.tidemark.pipeline.search.rows.TransactionDdl;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -175,6 +176,7 @@ final class WalFindTextTest {
                 2,
                 null,
                 List.of(),
+                TransactionDdl.NONE,
                 /* rowsComplete= */ true);
         LogSearch.Reach reach = new LogSearch.Reach(new SystemIdentifier(7), NOON, NOON, new TreeMap<>());
         return new WalFindText(

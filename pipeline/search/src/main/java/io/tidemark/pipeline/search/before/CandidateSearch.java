@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.search.before;
 
-import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.postgres.wal.RowChange;
@@ -11,6 +10,7 @@ import io.tidemark.pipeline.repository.catalog.text.TargetTime;
 import io.tidemark.pipeline.repository.catalog.view.WalEnds;
 import io.tidemark.pipeline.search.find.ArchivedPath;
 import io.tidemark.pipeline.search.find.TimeWindow;
+import io.tidemark.pipeline.search.find.WindowSearch;
 import io.tidemark.pipeline.search.names.RemovedObject;
 import io.tidemark.pipeline.search.names.RemovedObjects;
 import io.tidemark.pipeline.search.names.TableNames;
@@ -25,7 +25,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /** Finds the transactions that deleted or updated rows of a table, along one path through the timelines. */
@@ -33,19 +32,12 @@ record CandidateSearch(String repository, ArchivedLog log, ArchivedPath path, Ro
 
     /** Fails with {@link StatementAbsent} if no transaction fits, or with the error of a segment that may have one and cannot be read. */
     Candidates find(UndoneStatement statement, RowChange.Kind kind) {
-        TimeWindow window = new TimeWindow(statement.since(), Instant.MAX);
-        Lsn begin = window.begin(log, path);
+        WindowSearch search = new WindowSearch(log, path, new TimeWindow(statement.since(), Instant.MAX));
         LargestChanges found = new LargestChanges(kind, Candidates.MOST_LISTED);
         UnsureChanges unsure = new UnsureChanges();
-        RowSearch.Searched searched = rows.ofTable(
-                new WantedRows(statement.wanted(), statement.children(), Set.of(kind)), begin, LogSpan.END, commit -> {
-                    if (window.contains(commit.time())) {
-                        found.accept(commit);
-                        unsure.accept(commit);
-                    }
-                });
-        Optional<TidemarkException> skipped = log.firstUnreadable(
-                segment -> segment.end(path.size()).isAfter(begin),
+        RowSearch.Searched searched = search.ofTable(
+                rows, WantedRows.of(statement.wanted(), statement.children(), kind), found.andThen(unsure));
+        Optional<TidemarkException> skipped = search.skipped(
                 "may hold the " + statement + ", and",
                 statement.remedy() == UndoneStatement.Remedy.UNDO_SCRIPT
                         ? "--xid names a transaction in the WAL before it"
@@ -87,7 +79,7 @@ record CandidateSearch(String repository, ArchivedLog log, ArchivedPath path, Ro
                         : "no table of that name is known. A name without a schema refers to schema public; `tidemark wal find --biggest` shows the tables that large transactions changed");
     }
 
-    static RemovedObjects removed(CommittedRows commit, RemovedObject.How how, RowChange.Kind kind) {
+    private static RemovedObjects removed(CommittedRows commit, RemovedObject.How how, RowChange.Kind kind) {
         List<TableRows> all = Stream.concat(commit.tables().stream(), commit.unsure().stream())
                 .toList();
         TableNames.Table first = all.get(0).table();

@@ -9,7 +9,6 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.base.hint.ShownCommand;
-import io.tidemark.pipeline.postgres.wal.RowChange;
 import io.tidemark.pipeline.postgres.wal.log.LogFacts;
 import io.tidemark.pipeline.postgres.wal.rmgr.EndRecord;
 import io.tidemark.pipeline.repository.catalog.Repository;
@@ -26,8 +25,9 @@ import io.tidemark.pipeline.repository.catalog.view.WalView;
 import io.tidemark.pipeline.runtime.server.ServerAnswer;
 import io.tidemark.pipeline.search.find.ArchivedPath;
 import io.tidemark.pipeline.search.find.SearchEnd;
+import io.tidemark.pipeline.search.find.TransactionSearch;
+import io.tidemark.pipeline.search.find.WrittenTransaction;
 import io.tidemark.pipeline.search.names.DropSearch;
-import io.tidemark.pipeline.search.names.RemovedObject;
 import io.tidemark.pipeline.search.names.RemovedObjects;
 import io.tidemark.pipeline.search.rows.RowSearch;
 import java.time.Instant;
@@ -114,14 +114,27 @@ public final class TurningPointSearch {
     public static UndonePeriod.Found find(
             Repository repository, List<SystemIdentifier> systems, Along asked, UndonePeriod period, Scheduler cpu) {
         TurningPointSearch search = in(repository, systems.isEmpty() ? null : systems.get(0), asked, cpu);
-        return period.find(
-                search.log,
-                search.path,
-                search.rows,
-                first -> search.withLaterCommits(
-                        CandidateSearch.removed(first, RemovedObject.How.ROWS_UPDATED, RowChange.Kind.UPDATED),
-                        first.lsn(),
-                        List.of()));
+        UndonePeriod.Found found = period.find(search.log, search.path, search.rows, search.end);
+        search.requireOneBranchFrom(found.commits().first());
+        return found;
+    }
+
+    /**
+     * Returns what the transaction has written that commits at a position, in the first of the systems. Fails with {@link StatementAbsent} if there is none.
+     *
+     * @param xid without its epoch
+     */
+    public static WrittenTransaction find(
+            Repository repository, List<SystemIdentifier> systems, Along asked, long xid, Lsn commit, Scheduler cpu) {
+        TurningPointSearch search = in(repository, systems.isEmpty() ? null : systems.get(0), asked, cpu);
+        return new TransactionSearch(search.log, search.path, search.rows)
+                .of(xid).stream()
+                        .filter(found -> found.last().lsn().equals(commit))
+                        .findFirst()
+                        .orElseThrow(() -> new StatementAbsent(new RefusedForSafety(
+                                repository + " has no commit of transaction " + xid + " at " + commit
+                                        + ", so its DDL is not known",
+                                "`tidemark wal find --xid N` shows what the archive has of a transaction")));
     }
 
     /**

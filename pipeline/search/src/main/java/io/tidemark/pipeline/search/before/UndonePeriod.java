@@ -1,30 +1,36 @@
 package io.tidemark.pipeline.search.before;
 
 import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
-import io.tidemark.pipeline.postgres.wal.RowChange;
+import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.repository.catalog.text.TargetTime;
 import io.tidemark.pipeline.search.find.ArchivedPath;
+import io.tidemark.pipeline.search.find.SearchEnd;
 import io.tidemark.pipeline.search.find.TimeWindow;
+import io.tidemark.pipeline.search.find.WindowSearch;
+import io.tidemark.pipeline.search.names.Ddl;
+import io.tidemark.pipeline.search.names.TableNames;
 import io.tidemark.pipeline.search.names.WantedName;
 import io.tidemark.pipeline.search.rows.CommittedRows;
 import io.tidemark.pipeline.search.rows.RowSearch;
+import io.tidemark.pipeline.search.rows.TableRows;
 import io.tidemark.pipeline.search.rows.UnsureChanges;
 import io.tidemark.pipeline.search.rows.WantedRows;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The transactions that have changed some tables, and were committed within a period.
@@ -35,88 +41,106 @@ public record UndonePeriod(List<WantedName> tables, TimeWindow window, Set<Long>
 
     public static final int MOST_TRANSACTIONS = 100_000;
 
+    private static final int MOST_NAMED = 10;
+
     /**
      * What a search has found.
      *
-     * @param before the moment before the first undone transaction
-     * @param listed those of the period, the oldest first
+     * @param along the timeline that was searched
+     * @param database the name of the tables' database; null if it is not known
+     * @param commits the ends of the period. They do not depend on the transactions that were found
+     * @param firstRecord no record of these transactions is earlier
+     * @param listed those of the period that have changed rows or truncated a table, the oldest first
      * @param undone those of them that are not left out
-     * @param between all others that have changed the tables between the first and the last undone one
+     * @param staying the others, and those between the ends whose time is outside of the period
+     * @param caveat why the period may have later transactions than the archive, as a sentence without its full stop; null if it has none
      */
     public record Found(
-            TurningPoint before, List<CommittedRows> listed, List<CommittedRows> undone, List<CommittedRows> between) {}
+            SystemIdentifier system,
+            TimelineId along,
+            @Nullable String database,
+            WindowSearch.Commits commits,
+            Lsn firstRecord,
+            List<CommittedRows> listed,
+            List<CommittedRows> undone,
+            List<CommittedRows> staying,
+            @Nullable String caveat) {}
 
     public UndonePeriod {
         tables = List.copyOf(tables);
         leftOut = Set.copyOf(leftOut);
     }
 
-    /** @param before gives the moment before a transaction */
-    Found find(ArchivedLog log, ArchivedPath path, RowSearch rows, Function<CommittedRows, TurningPoint> before) {
-        Collection<CommittedRows> all = commits(log, path, rows);
+    /** Fails with {@link StatementAbsent} if there is nothing to undo, and refuses a period whose DDL no script can reverse. */
+    Found find(ArchivedLog log, ArchivedPath path, RowSearch rows, SearchEnd end) {
+        WindowSearch search = new WindowSearch(log, path, window);
+        // Without a commit, the search still says whether WAL is missing.
+        WindowSearch.Commits ends = search.commits().orElse(new WindowSearch.Commits(Lsn.INVALID, Lsn.INVALID));
+        List<CommittedRows> all = commits(search, ends, rows);
+        requireNoDdl(all);
+        List<CommittedRows> changing = all.stream()
+                .filter(one -> !one.tables().isEmpty() || !one.truncated().isEmpty())
+                .toList();
         List<CommittedRows> listed =
-                all.stream().filter(one -> window.contains(one.time())).toList();
+                changing.stream().filter(one -> window.contains(one.time())).toList();
         Set<Long> unknown = new TreeSet<>(leftOut);
         listed.forEach(one -> unknown.remove(one.xid()));
-        List<CommittedRows> undone =
-                listed.stream().filter(one -> !leftOut.contains(one.xid())).toList();
         if (!listed.isEmpty() && !unknown.isEmpty()) {
             throw new RefusedForSafety(
                     "--leave-out names transactions that have not changed these tables in that period: " + unknown,
                     "--dry-run without --leave-out lists them all");
         }
+        List<CommittedRows> undone = listed.stream().filter(this::isUndone).toList();
         if (undone.isEmpty()) {
-            throw new StatementAbsent(
-                    new RefusedForSafety(
-                            "no transaction " + (listed.isEmpty() ? "" : "but those that are left out ")
-                                    + "has changed "
-                                    + tables.stream().map(WantedName::toString).collect(Collectors.joining(", "))
-                                    + " from "
-                                    + TargetTime.setting(window.from()) + " to " + TargetTime.setting(window.to()),
-                            "a name without a schema refers to schema public, and a time without a zone is in this host's. `tidemark wal find --table NAME` shows when a table was changed"));
+            throw nothingToUndo(listed);
         }
-        requireOneDatabase(listed);
-        Lsn first = undone.get(0).lsn();
-        Lsn last = undone.get(undone.size() - 1).lsn();
+        requireNothingStaysBeforeATruncation(changing);
         return new Found(
-                before.apply(undone.get(0)),
+                log.system(),
+                path.timeline(),
+                onlyDatabase(listed),
+                ends,
+                search.firstRecord(),
                 listed,
                 undone,
-                all.stream()
-                        .filter(one -> one.lsn().isAfter(first) && one.lsn().isBefore(last))
-                        .filter(one -> leftOut.contains(one.xid()) || !window.contains(one.time()))
-                        .toList());
+                changing.stream().filter(one -> !isUndone(one)).toList(),
+                search.reachesTheEnd() ? end.caveat() : null);
     }
 
-    private Collection<CommittedRows> commits(ArchivedLog log, ArchivedPath path, RowSearch rows) {
-        Lsn begin = window.begin(log, path);
-        Lsn end = window.end(log, path);
+    private boolean isUndone(CommittedRows one) {
+        return window.contains(one.time()) && !leftOut.contains(one.xid());
+    }
+
+    private StatementAbsent nothingToUndo(List<CommittedRows> listed) {
+        return new StatementAbsent(
+                new RefusedForSafety(
+                        "no transaction " + (listed.isEmpty() ? "" : "but those that are left out ") + "has changed "
+                                + tables.stream().map(WantedName::toString).collect(Collectors.joining(", "))
+                                + " from " + TargetTime.setting(window.from()) + " to "
+                                + TargetTime.setting(window.to()),
+                        "a name without a schema refers to schema public, and a time without a zone is in this host's. `tidemark wal find --table NAME` shows when a table was changed"));
+    }
+
+    /** Returns those between the ends of the period. */
+    private List<CommittedRows> commits(WindowSearch search, WindowSearch.Commits ends, RowSearch rows) {
         NavigableMap<Lsn, CommittedRows> all = new TreeMap<>();
         UnsureChanges unsure = new UnsureChanges();
+        Consumer<CommittedRows> taking = commit -> {
+            unsure.accept(commit);
+            all.merge(commit.lsn(), commit, CommittedRows::and);
+            if (all.size() > MOST_TRANSACTIONS) {
+                throw new RefusedForSafety(
+                        "more than " + MOST_TRANSACTIONS + " transactions have changed these tables in that period",
+                        "undo it in parts, the latest one first");
+            }
+        };
         List<String> doubts = new ArrayList<>();
-        AtomicLong inPeriod = new AtomicLong();
         for (WantedName table : tables) {
-            WantedRows wanted =
-                    new WantedRows(table, WantedRows.Children.INCLUDED, EnumSet.allOf(RowChange.Kind.class));
-            doubts.addAll(rows.ofTable(wanted, begin, end, commit -> {
-                        unsure.accept(commit);
-                        if (!all.containsKey(commit.lsn())
-                                && window.contains(commit.time())
-                                && inPeriod.incrementAndGet() > MOST_TRANSACTIONS) {
-                            throw new RefusedForSafety(
-                                    "more than " + MOST_TRANSACTIONS
-                                            + " transactions have changed these tables in that period",
-                                    "undo it in parts, the latest one first");
-                        }
-                        all.merge(commit.lsn(), commit, UndonePeriod::joined);
-                    })
+            doubts.addAll(search.between(ends, rows, WantedRows.everything(table), taking)
                     .doubts());
         }
         doubts.addAll(unsure.doubts());
-        log.firstUnreadable(
-                        segment -> segment.end(path.size()).isAfter(begin),
-                        "may belong to the period, and",
-                        "choose a period before it")
+        search.skipped("may belong to the period, and", "choose a period before it")
                 .ifPresent(why -> {
                     throw why;
                 });
@@ -125,31 +149,65 @@ public record UndonePeriod(List<WantedName> tables, TimeWindow window, Set<Long>
                     "the period may have more transactions than were found: " + doubts.get(0),
                     "write the database into the table's name, as in crm.shop.orders, or choose a shorter period");
         }
-        return all.values();
+        return List.copyOf(all.values());
     }
 
-    private static CommittedRows joined(CommittedRows one, CommittedRows other) {
-        return new CommittedRows(
-                one.segment(),
-                one.lsn(),
-                one.xid(),
-                one.time(),
-                Stream.concat(one.tables().stream(), other.tables().stream())
-                        .distinct()
-                        .toList(),
-                List.of());
+    private static void requireNoDdl(List<CommittedRows> all) {
+        List<String> statements = all.stream()
+                .flatMap(one -> one.ddl().stream()
+                        .filter(Ddl::preventsUndo)
+                        .map(ddl -> "transaction " + one.xid() + ", at " + TargetTime.setting(one.time()) + ", " + ddl))
+                .limit(MOST_NAMED)
+                .toList();
+        if (!statements.isEmpty()) {
+            throw ddlInTheWay(statements);
+        }
     }
 
-    private static void requireOneDatabase(List<CommittedRows> listed) {
-        Map<Long, String> databases = new TreeMap<>();
+    /** @param statements each says what was done to a table */
+    public static RefusedForSafety ddlInTheWay(List<String> statements) {
+        return new RefusedForSafety(
+                "the period cannot be undone, because it has DDL on these tables",
+                statements,
+                "choose a period after or before that transaction, whose time `tidemark wal find --xid N` shows. For the transaction itself, --undo --xid N prints the way back");
+    }
+
+    /** The rows that such a transaction has left are in neither state, so a script could not keep them. */
+    private void requireNothingStaysBeforeATruncation(List<CommittedRows> all) {
+        Map<TableNames.Id, CommittedRows> staying = new HashMap<>();
+        for (CommittedRows one : all) {
+            for (Ddl truncation : one.truncated()) {
+                CommittedRows earlier =
+                        isUndone(one) ? staying.get(truncation.relation().id()) : one;
+                if (earlier != null) {
+                    throw new RefusedForSafety(
+                            "transaction " + one.xid() + " " + truncation + ", so transaction " + earlier.xid()
+                                    + " cannot be left out",
+                            "begin the period after that transaction, which was committed at "
+                                    + TargetTime.setting(earlier.time()));
+                }
+            }
+            if (!isUndone(one)) {
+                one.tables().forEach(rows -> staying.put(rows.table().id(), one));
+            }
+        }
+    }
+
+    private static @Nullable String onlyDatabase(List<CommittedRows> listed) {
+        Map<Long, TableNames.Table> databases = new TreeMap<>();
         listed.stream()
-                .flatMap(one -> one.tables().stream())
-                .forEach(one -> databases.put(
-                        one.table().id().database(), String.valueOf(one.table().database())));
+                .flatMap(one -> Stream.concat(
+                        one.tables().stream().map(TableRows::table),
+                        one.truncated().stream().map(Ddl::relation)))
+                .forEach(table -> databases.put(table.id().database(), table));
         if (databases.size() > 1) {
             throw new RefusedForSafety(
-                    "tables of that name were changed in several databases: " + String.join(", ", databases.values()),
+                    "tables of that name were changed in several databases: "
+                            + databases.values().stream()
+                                    .map(table -> Objects.toString(table.database()))
+                                    .collect(Collectors.joining(", ")),
                     "name one: --database NAME");
         }
+        return databases.values().iterator().next().database();
     }
 }

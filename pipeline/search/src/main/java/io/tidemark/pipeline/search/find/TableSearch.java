@@ -4,15 +4,18 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalLocation;
 import io.tidemark.pipeline.postgres.wal.RowChange;
 import io.tidemark.pipeline.repository.catalog.log.ArchivedLog;
+import io.tidemark.pipeline.repository.catalog.text.TargetTime;
+import io.tidemark.pipeline.search.names.Ddl;
 import io.tidemark.pipeline.search.names.WantedName;
 import io.tidemark.pipeline.search.rows.CommittedRows;
 import io.tidemark.pipeline.search.rows.LargestChanges;
 import io.tidemark.pipeline.search.rows.RowSearch;
 import io.tidemark.pipeline.search.rows.UnsureChanges;
 import io.tidemark.pipeline.search.rows.WantedRows;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.EnumSet;
+import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -31,12 +34,16 @@ final class TableSearch {
     private final UnsureChanges unsure = new UnsureChanges();
     private final Set<String> doubts = new LinkedHashSet<>();
     private final List<ArchivedPath> searched = new ArrayList<>();
+
+    /** Sentences about the newest transactions with DDL on the table. */
+    private final Deque<String> ddl = new ArrayDeque<>();
+
     private boolean isKnown;
     private long count;
 
     /** @param most how many transactions to keep of each kind of change */
     TableSearch(WantedName table, TimeWindow window, int most) {
-        this.wanted = new WantedRows(table, WantedRows.Children.INCLUDED, EnumSet.allOf(RowChange.Kind.class));
+        this.wanted = WantedRows.everything(table);
         this.window = window;
         this.most = most;
         this.largest = Stream.of(RowChange.Kind.values())
@@ -46,17 +53,30 @@ final class TableSearch {
 
     /** Searches one path. A commit that an earlier path has too is counted once. */
     void along(ArchivedPath path, ArchivedLog log, RowSearch rows) {
-        RowSearch.Searched result = rows.ofTable(wanted, window.begin(log, path), window.end(log, path), commit -> {
-            if (window.contains(commit.time())
-                    && searched.stream().noneMatch(earlier -> earlier.contains(path.at(commit.lsn())))) {
+        RowSearch.Searched result = new WindowSearch(log, path, window).ofTable(rows, wanted, commit -> {
+            if (searched.stream().noneMatch(earlier -> earlier.contains(path.at(commit.lsn())))) {
                 count += commit.tables().isEmpty() ? 0 : 1;
                 largest.forEach(kept -> kept.accept(commit));
                 unsure.accept(commit);
+                note(commit);
             }
         });
         searched.add(path);
         isKnown |= result.isKnown();
         doubts.addAll(result.doubts());
+    }
+
+    private void note(CommittedRows commit) {
+        List<Ddl> losses = commit.ddl().stream()
+                .filter(one -> one.action() != Ddl.Action.CREATED)
+                .toList();
+        if (!losses.isEmpty()) {
+            ddl.add("Transaction " + commit.xid() + ", at " + TargetTime.setting(commit.time()) + ", " + losses.get(0)
+                    + (losses.size() == 1 ? "." : ", and has more DDL: --xid shows it."));
+        }
+        if (ddl.size() > most) {
+            ddl.removeFirst();
+        }
     }
 
     /** @param along returns the timeline that a restore must follow to a record, or null if there is no choice */
@@ -67,7 +87,7 @@ final class TableSearch {
                 .sorted(Comparator.comparing(CommittedRows::time).thenComparing(CommittedRows::lsn))
                 .map(commit -> new TableChange(commit, at(commit), along.apply(at(commit)), mostOf(commit)))
                 .toList();
-        List<String> all = new ArrayList<>();
+        List<String> all = new ArrayList<>(ddl);
         Stream.concat(unsure.doubts().stream(), doubts.stream())
                 .forEach(doubt -> all.add("There may be more: " + doubt + "."));
         if (!isKnown) {

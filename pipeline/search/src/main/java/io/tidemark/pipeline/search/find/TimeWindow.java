@@ -34,8 +34,8 @@ public record TimeWindow(Instant from, Instant to) {
     }
 
     /**
-     * Returns the end of the last segment whose transactions all ended before the period, or {@link Lsn#INVALID} if there is no such segment. The following
-     * segments may contain no end of a transaction, but records of a long one that ended later.
+     * Returns the end of the last segment whose transactions all ended before the period, or {@link Lsn#INVALID} if there is no such segment. A transaction
+     * of the period may have earlier records; {@link WindowSearch} finds these.
      */
     public Lsn begin(ArchivedLog log, ArchivedPath path) {
         // The index answers for several segments together, and only some of them may match. So each segment is checked
@@ -50,12 +50,15 @@ public record TimeWindow(Instant from, Instant to) {
                                 found -> requireNonNull(found.facts().ends())
                                         .to()
                                         .isBefore(from))
-                        .map(found -> found.segment().end(path.size()))
+                        // The last record may be a commit that the metadata does not count.
+                        .map(found -> found.facts().mayLackAnEnd()
+                                ? found.segment().start(path.size())
+                                : found.segment().end(path.size()))
                         .orElse(Lsn.INVALID);
     }
 
     /** Returns the end of the first segment in which a transaction ended after the period. */
-    public Lsn end(ArchivedLog log, ArchivedPath path) {
+    Lsn end(ArchivedLog log, ArchivedPath path) {
         return to.equals(Instant.MAX)
                 ? LogSpan.END
                 : awaitOptional(log.forwards(

@@ -15,6 +15,7 @@ import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
 import io.tidemark.pipeline.search.find.WrittenTransaction.Outcome;
 import io.tidemark.pipeline.search.rows.RowSearch;
+import io.tidemark.pipeline.search.rows.TransactionDdl;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * Finds everything that one transaction wrote. For a long transaction, the facts of most segments already say how much it wrote
  * there. Only segments in which it may begin or end are read.
  */
-final class TransactionSearch {
+public final class TransactionSearch {
     /**
      * The fewest bytes of WAL between two uses of the same transaction number: 2³² transactions with a commit record of at
      * least 34 bytes each.
@@ -56,7 +57,7 @@ final class TransactionSearch {
     private final ArchivedPath path;
     private final RowSearch rows;
 
-    TransactionSearch(ArchivedLog log, ArchivedPath path, RowSearch rows) {
+    public TransactionSearch(ArchivedLog log, ArchivedPath path, RowSearch rows) {
         this.rows = rows;
         this.log = log;
         this.size = log.segmentSize();
@@ -64,7 +65,7 @@ final class TransactionSearch {
     }
 
     /** Returns all transactions that had this number, the oldest first. There is nearly always only one. */
-    List<WrittenTransaction> of(long xid) {
+    public List<WrittenTransaction> of(long xid) {
         return Stream.iterate(
                         next(xid, Lsn.INVALID),
                         Optional::isPresent,
@@ -78,16 +79,12 @@ final class TransactionSearch {
 
     /** Returns the transactions that wrote the most WAL in a period. */
     List<WrittenTransaction> biggest(TimeWindow window, int most) {
-        Lsn begin = window.begin(log, path);
-        Lsn end = window.end(log, path);
-        if (!begin.isBefore(end)) {
-            return List.of();
-        }
         Map<Long, Share> shares = new HashMap<>();
         Comparator<Share> biggestFirst = Comparator.comparingLong(Share::bytes).reversed();
         awaitEach(
                 log.forwards(
-                        path.between(begin, end), facts -> !facts.transactions().isEmpty()),
+                        new WindowSearch(log, path, window).spans(),
+                        facts -> !facts.transactions().isEmpty()),
                 found -> {
                     found.facts()
                             .transactions()
@@ -109,7 +106,7 @@ final class TransactionSearch {
         return shares.values().stream()
                 .sorted(biggestFirst)
                 .flatMap(share -> next(share.xid, share.from).stream())
-                // The first and the last segment may also contain transactions outside of the window.
+                // These segments also contain transactions outside of the window.
                 .filter(found -> found.time() == null || window.contains(found.time()))
                 .limit(most)
                 .toList();
@@ -228,6 +225,7 @@ final class TransactionSearch {
                 subtransactions.size(),
                 null,
                 counted.tables(),
+                counted.ddl(),
                 counted.isComplete());
     }
 
@@ -239,7 +237,7 @@ final class TransactionSearch {
             if (!Unreadable.isDamagedOrWithoutKey(unreadable)) {
                 throw unreadable;
             }
-            return new RowSearch.Counted(List.of(), /* isComplete= */ false);
+            return new RowSearch.Counted(List.of(), TransactionDdl.NONE, /* isComplete= */ false);
         }
     }
 }

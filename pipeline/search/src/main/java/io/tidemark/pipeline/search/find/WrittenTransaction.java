@@ -4,6 +4,7 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalLocation;
 import io.tidemark.pipeline.search.rows.TableRows;
+import io.tidemark.pipeline.search.rows.TransactionDdl;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,7 @@ public record WrittenTransaction(
         int subtransactions,
         @Nullable TimelineId along,
         List<TableRows> tables,
+        TransactionDdl ddl,
         boolean rowsComplete) {
 
     public WrittenTransaction {
@@ -46,7 +48,7 @@ public record WrittenTransaction(
 
     WrittenTransaction along(TimelineId timeline) {
         return new WrittenTransaction(
-                xid, outcome, first, last, time, records, bytes, subtransactions, timeline, tables, rowsComplete);
+                xid, outcome, first, last, time, records, bytes, subtransactions, timeline, tables, ddl, rowsComplete);
     }
 
     /** A transaction as JSON shows it among events. */
@@ -62,6 +64,7 @@ public record WrittenTransaction(
             long bytes,
             int subtransactions,
             List<TableRows.Shown> tables,
+            List<String> ddl,
             boolean rowsComplete) {}
 
     public Shown shown() {
@@ -77,6 +80,7 @@ public record WrittenTransaction(
                 bytes,
                 subtransactions,
                 tables.stream().map(TableRows::shown).toList(),
+                ddl.lines(),
                 rowsComplete);
     }
 }

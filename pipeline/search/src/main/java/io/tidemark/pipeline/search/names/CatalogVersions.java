@@ -36,7 +36,7 @@ final class CatalogVersions {
     private static final long PUBLIC = 2200;
 
     /** The OID of the schema {@code pg_toast}. */
-    private static final long TOAST = 99;
+    static final long TOAST = 99;
 
     private static final Pattern COPY = Pattern.compile("pg_temp_([0-9]{1,10})");
 
@@ -254,7 +254,8 @@ final class CatalogVersions {
                 .toList();
     }
 
-    private Optional<Lsn> commitOf(Version version) {
+    /** Returns empty if the version does not count. Blocks. */
+    Optional<Lsn> commitOf(Version version) {
         return version.xid() == 0
                 ? Optional.of(Lsn.INVALID)
                 : outcomes.commitOf(version.xid(), version.lsn().isValid() ? version.lsn() : from);
@@ -329,9 +330,11 @@ final class CatalogVersions {
                         && now.relation().rewrites() == 0);
     }
 
-    /** Returns whether a transaction has created an object. */
-    boolean isMadeBy(Key key, long xid) {
+    /** Returns whether one of some transactions has created an object. */
+    boolean isMadeBy(Key key, Set<Long> xids) {
         List<Version> all = objects.getOrDefault(key, List.of());
-        return !all.isEmpty() && all.get(0).isWhole() && all.get(0).xid() == xid;
+        return !all.isEmpty()
+                && all.get(0).isWhole()
+                && xids.contains(all.get(0).xid());
     }
 }

@@ -253,7 +253,7 @@ public final class Inheritance {
     }
 
     /** Returns the tables that have been above a table so far. */
-    Set<Id> everAbove(Id table) {
+    public Set<Id> everAbove(Id table) {
         return reached(everParents.getOrDefault(table, Set.of()), everParents);
     }
 

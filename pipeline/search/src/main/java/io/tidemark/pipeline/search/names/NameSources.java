@@ -127,9 +127,17 @@ public final class NameSources {
      * @param until as far as the caller needs names
      */
     public TableNames tables(List<LogSpan> way, Stretch stretch, Lsn until) {
+        return ddl(way, stretch, until).names();
+    }
+
+    /** Does the same for a caller that also asks what commits have done to these tables. */
+    public DdlReading ddl(List<LogSpan> way, Stretch stretch, Lsn until) {
         CatalogLog catalogs = new CatalogLog(wal(LogSpan.between(way, stretch.namesFrom(), until, log.segmentSize())));
         Names names = names(way, stretch, catalogs, catalogs.stored(), segment -> true);
-        return new TableNames(names.versions(), names.links(), names.backedUp());
+        return new DdlReading(
+                new TableNames(names.versions(), names.links(), names.backedUp()),
+                names,
+                new Truncations(log, way, stretch, names, WantedName.ANY));
     }
 
     /**

@@ -63,7 +63,7 @@ final class RemovalReading {
         if (known == null) {
             unnamed.add(oid);
         } else if (known.relation().rewrites() == 0
-                && !names.isMadeBy(key(oid), removal.xid())
+                && !names.isMadeBy(key(oid), Set.of(removal.xid()))
                 && !known.relation().kind().isPart()) {
             add(How.DROPPED, known, removal.lsn().plus(-1));
         }

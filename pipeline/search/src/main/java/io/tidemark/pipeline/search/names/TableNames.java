@@ -44,6 +44,11 @@ public final class TableNames {
             @Nullable String schema,
             @Nullable String name) {
 
+        /** Returns whether it is certain that this is the table of that name. */
+        public boolean has(WantedName wanted) {
+            return wanted.fit(database, schema, name) == WantedName.Fit.YES;
+        }
+
         /** Returns the name as SQL spells it, with the database. */
         @Override
         public String toString() {

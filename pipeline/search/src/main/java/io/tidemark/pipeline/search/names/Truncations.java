@@ -59,7 +59,8 @@ final class Truncations {
         return all;
     }
 
-    private List<Truncation> ofFiles(Removal removal) {
+    /** Returns only the tables that have files, without the partitioned ones above them. */
+    List<Truncation> ofFiles(Removal removal) {
         return withFiles.computeIfAbsent(removal.lsn(), any -> {
             Set<Long> dropped = new HashSet<>(removal.dropped());
             List<Truncation> found = new ArrayList<>();

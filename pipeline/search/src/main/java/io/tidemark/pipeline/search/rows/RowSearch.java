@@ -10,13 +10,17 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.postgres.wal.RowChange;
 import io.tidemark.pipeline.postgres.wal.WalEnd;
+import io.tidemark.pipeline.postgres.wal.WalRecord;
 import io.tidemark.pipeline.postgres.wal.log.LogFacts;
+import io.tidemark.pipeline.postgres.wal.rmgr.EndRecord;
 import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
 import io.tidemark.pipeline.repository.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.repository.catalog.log.LogQuestion;
 import io.tidemark.pipeline.repository.catalog.log.SegmentLog;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
+import io.tidemark.pipeline.search.names.CatalogCommit;
+import io.tidemark.pipeline.search.names.DdlReading;
 import io.tidemark.pipeline.search.names.LoggedOutcomes;
 import io.tidemark.pipeline.search.names.NameSources;
 import io.tidemark.pipeline.search.names.NameSources.Stretch;
@@ -51,7 +55,7 @@ public final class RowSearch {
     private @Nullable Loaded loaded;
 
     /** The names that were read last. The largest transactions are usually in the same stretch. */
-    private record Loaded(Stretch stretch, Lsn until, TableNames names) {}
+    private record Loaded(Stretch stretch, Lsn until, DdlReading ddl) {}
 
     /**
      * What a search could not see.
@@ -67,11 +71,11 @@ public final class RowSearch {
     }
 
     /**
-     * The rows of one transaction.
+     * The rows and the DDL of one transaction.
      *
      * @param isComplete false if only a part of its WAL was read
      */
-    public record Counted(List<TableRows> tables, boolean isComplete) {
+    public record Counted(List<TableRows> tables, TransactionDdl ddl, boolean isComplete) {
         public Counted {
             tables = List.copyOf(tables);
         }
@@ -104,8 +108,8 @@ public final class RowSearch {
             return new Searched(/* isKnown= */ false, List.of());
         }
         Stretch last = stretches.get(stretches.size() - 1);
-        TableNames lastNames = names(last, earlier(to, last.end()));
-        Set<TableNames.Id> atTheEnd = lastNames.named(wanted.table()).until().entrySet().stream()
+        DdlReading lastNames = names(last, earlier(to, last.end()));
+        Set<TableNames.Id> atTheEnd = lastNames.names().named(wanted.table()).until().entrySet().stream()
                 .filter(table -> table.getValue().equals(LogSpan.END))
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());
@@ -115,9 +119,9 @@ public final class RowSearch {
         TableReading before = null;
         for (Stretch stretch : stretches) {
             Lsn end = earlier(to, stretch.end());
-            TableNames names = stretch.equals(last) ? lastNames : names(stretch, end);
+            DdlReading names = stretch.equals(last) ? lastNames : names(stretch, end);
             Header backup = stretch.backup();
-            if (backup != null && !names.hasStoredNames()) {
+            if (backup != null && !names.names().hasStoredNames()) {
                 doubts.add("the names of tables cannot be read from backup " + backup.label());
             }
             TableReading reading = new TableReading(log, wanted, stretch, names, atTheEnd, open);
@@ -178,14 +182,15 @@ public final class RowSearch {
     }
 
     /**
-     * Counts the rows of one transaction in all tables.
+     * Counts the rows of one transaction in all tables, and finds its DDL.
      *
      * @param xids of the transaction and of its subtransactions
      * @param first where its first record begins
      * @param last where its last record begins
      */
     public Counted ofTransaction(NavigableSet<Long> xids, Lsn first, Lsn last) {
-        OpenTransactions open = new OpenTransactions();
+        OneTransaction found = new OneTransaction(xids, first, last);
+        TransactionDdl ddl = TransactionDdl.NONE;
         int left = MOST_OF_ONE;
         boolean isComplete = true;
         for (Stretch stretch : stretches(first, last.plus(1))) {
@@ -193,36 +198,74 @@ public final class RowSearch {
             Lsn end = earlier(last.plus(1), stretch.end());
             List<LogSpan> spans = LogSpan.between(way, begin, end, size);
             List<SegmentLog> all = awaitList(log.forwards(spans, LogQuestion.ANYTHING));
-            List<WalSegmentName> segments = all.stream()
-                    .filter(found -> mayHave(found.facts(), xids))
-                    .map(SegmentLog::segment)
-                    .toList();
-            isComplete &= segments.size() <= left
+            List<WalSegmentName> read = new ArrayList<>();
+            for (SegmentLog segment : all) {
+                boolean hasTheEnd = segment.segment().end(size).isAfter(last);
+                if (hasTheEnd || (mayHave(segment.facts(), xids) && left-- > 0)) {
+                    read.add(segment.segment());
+                }
+            }
+            isComplete &= left >= 0
                     && all.size()
                             == spans.stream()
                                     .mapToLong(span -> span.count(size))
                                     .sum();
-            List<WalSegmentName> read = segments.subList(0, Math.min(left, segments.size()));
-            left -= read.size();
             if (read.isEmpty()) {
                 continue;
             }
-            TableNames names = names(stretch, end);
-            for (WalSegmentName segment : read) {
-                awaitDone(log.records(segment, record -> {
-                    Lsn at = record.start().lsn();
-                    RowChange change = xids.contains(record.xid()) && !at.isBefore(begin) && at.isBefore(end)
-                            ? RowChange.of(record)
-                            : null;
-                    TableNames.Owner owner = change == null ? null : names.ownerOf(change.file(), at);
-                    if (change != null && owner != null && !open.completesMove(record.xid(), change)) {
-                        open.of(xids.first(), new OpenTransactions.Part(owner, first), names, at, Belonging.WANTED)
-                                .add(change, names, at, Belonging.WANTED);
-                    }
-                }));
+            DdlReading names = names(stretch, end);
+            read.forEach(segment -> awaitDone(log.records(segment, record -> {
+                if (!record.start().lsn().isBefore(begin)
+                        && record.start().lsn().isBefore(end)) {
+                    found.take(record, names.names());
+                }
+            })));
+            if (found.commit != null) {
+                ddl = new DdlOfCommit(log, way, stretch, last).find(found.commit, names, found.catalogs);
             }
         }
-        return new Counted(CountedRows.named(CountedRows.summed(open.end(List.of(xids.first())))), isComplete);
+        return new Counted(found.rows(), ddl, isComplete);
+    }
+
+    /** Collects the records of one transaction. */
+    private static final class OneTransaction {
+        private final NavigableSet<Long> xids;
+        private final Lsn first;
+        private final Lsn last;
+        private final OpenTransactions open = new OpenTransactions();
+        private final CatalogRows catalogs = new CatalogRows();
+
+        /** Null until the commit has come, and if it changes no catalog. */
+        private @Nullable CatalogCommit commit;
+
+        OneTransaction(NavigableSet<Long> xids, Lsn first, Lsn last) {
+            this.xids = xids;
+            this.first = first;
+            this.last = last;
+        }
+
+        void take(WalRecord record, TableNames names) {
+            Lsn at = record.start().lsn();
+            if (at.equals(last)) {
+                commit = EndRecord.of(record)
+                        .flatMap(end -> CatalogCommit.of(record, end))
+                        .orElse(null);
+            }
+            RowChange change = xids.contains(record.xid()) ? RowChange.of(record) : null;
+            if (change == null) {
+                return;
+            }
+            catalogs.add(change);
+            TableNames.Owner owner = names.ownerOf(change.file(), at);
+            if (owner != null && !open.completesMove(record.xid(), change)) {
+                open.of(xids.first(), new OpenTransactions.Part(owner, first), names, at, Belonging.WANTED)
+                        .add(change, names, at, Belonging.WANTED);
+            }
+        }
+
+        List<TableRows> rows() {
+            return CountedRows.named(CountedRows.summed(open.end(List.of(xids.first()))));
+        }
     }
 
     private static boolean mayHave(LogFacts facts, NavigableSet<Long> xids) {
@@ -237,12 +280,12 @@ public final class RowSearch {
                 .toList();
     }
 
-    private TableNames names(Stretch stretch, Lsn until) {
+    private DdlReading names(Stretch stretch, Lsn until) {
         Loaded known = loaded;
         if (known != null && known.stretch().equals(stretch) && !known.until().isBefore(until)) {
-            return known.names();
+            return known.ddl();
         }
-        TableNames names = sources.tables(way, stretch, until);
+        DdlReading names = sources.ddl(way, stretch, until);
         loaded = new Loaded(stretch, until, names);
         return names;
     }

@@ -14,6 +14,9 @@ import io.tidemark.pipeline.postgres.wal.log.LogFacts;
 import io.tidemark.pipeline.postgres.wal.rmgr.EndRecord;
 import io.tidemark.pipeline.repository.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.repository.catalog.log.SegmentLog;
+import io.tidemark.pipeline.search.names.CatalogCommit;
+import io.tidemark.pipeline.search.names.Ddl;
+import io.tidemark.pipeline.search.names.DdlReading;
 import io.tidemark.pipeline.search.names.Inheritance;
 import io.tidemark.pipeline.search.names.Inheritance.Below;
 import io.tidemark.pipeline.search.names.LoggedOutcomes;
@@ -23,18 +26,22 @@ import io.tidemark.pipeline.search.names.TableNames.Id;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the segments of one stretch between backups that matter for one table, and passes on the commits. For one use. */
 final class TableReading {
     private final ArchivedLog log;
     private final WantedRows wanted;
+    private final DdlReading ddl;
     private final TableNames names;
     private final Inheritance inheritance;
     private final WantedTables tables;
@@ -46,20 +53,22 @@ final class TableReading {
     /** The commits of the segment that is being read. */
     private final List<Supplier<CommittedRows>> committed = new ArrayList<>();
 
+    /** Where the commits begin that rename a wanted table. */
+    private final NavigableSet<Lsn> renames = new TreeSet<>();
+
     /** @param later as for {@link WantedTables} */
     TableReading(
-            ArchivedLog log,
-            WantedRows wanted,
-            Stretch stretch,
-            TableNames names,
-            Set<Id> later,
-            OpenTransactions open) {
+            ArchivedLog log, WantedRows wanted, Stretch stretch, DdlReading ddl, Set<Id> later, OpenTransactions open) {
         this.log = log;
         this.wanted = wanted;
-        this.names = names;
+        this.ddl = ddl;
+        this.names = ddl.names();
         this.open = open;
         this.inheritance = names.inheritance(stretch);
         this.tables = new WantedTables(wanted, names, inheritance, later);
+        if (wanted.withDdl()) {
+            renames.addAll(ddl.renames(tables::mayInclude));
+        }
         this.inheritsFiles = tables.includesChildren() ? inheritance.files() : Set.of();
     }
 
@@ -81,7 +90,8 @@ final class TableReading {
     Optional<WalEnd> read(SegmentLog found, Lsn from, Lsn to, Consumer<CommittedRows> commits) {
         WalSegmentName segment = found.segment();
         boolean counts = segment.end(log.segmentSize()).isAfter(from);
-        Predicate<LogFacts> matters = facts -> mayChangeChildren(facts) || (counts && mayChangeRows(facts));
+        Predicate<LogFacts> matters =
+                facts -> mayChangeChildren(facts) || (counts && (mayChangeRows(facts) || mayHaveDdl(segment, facts)));
         if (!matters.test(found.facts()) || !matters.test(own(found))) {
             return Optional.empty();
         }
@@ -93,7 +103,12 @@ final class TableReading {
                     }
                 },
                 inheritsFiles::contains));
-        committed.forEach(commit -> commits.accept(commit.get()));
+        committed.stream()
+                .map(Supplier::get)
+                .filter(commit -> !(commit.tables().isEmpty()
+                        && commit.unsure().isEmpty()
+                        && commit.ddl().isEmpty()))
+                .forEach(commits);
         committed.clear();
         return end;
     }
@@ -119,6 +134,22 @@ final class TableReading {
                                         && !names.knowsFile(file)));
     }
 
+    private boolean mayHaveDdl(WalSegmentName segment, LogFacts facts) {
+        return wanted.withDdl()
+                && (facts.changed().updated().contains(ChangedFiles.DROPPED_COLUMN)
+                        || facts.isCut(LogFacts.Part.REMOVALS)
+                        || facts.removals().stream().anyMatch(this::mayRemoveWanted)
+                        || !renames.subSet(segment.start(log.segmentSize()), segment.end(log.segmentSize()))
+                                .isEmpty());
+    }
+
+    private boolean mayRemoveWanted(LogFacts.Removal removal) {
+        return Stream.concat(
+                        ddl.losingFiles(removal.lsn()).stream(),
+                        removal.dropped().stream().map(oid -> new Id(removal.database(), oid)))
+                .anyMatch(tables::mayInclude);
+    }
+
     /** The index shortens the lists of files, and an older version writes none there. The segment's own metadata may say more. */
     private LogFacts own(SegmentLog found) {
         return found.facts().changed().isExact()
@@ -140,7 +171,10 @@ final class TableReading {
         EndRecord.of(record).ifPresent(end -> {
             List<CountedRows> rows = open.end(end.xids());
             if (end.isCommit()) {
-                inheritance.commit(record, end.xids(), () -> commit(segment, end, rows));
+                CatalogCommit catalogs = wanted.withDdl() && !end.lsn().isBefore(from)
+                        ? CatalogCommit.of(record, end).orElse(null)
+                        : null;
+                inheritance.commit(record, end.xids(), () -> commit(segment, end, rows, catalogs));
             } else {
                 inheritance.rollBack(end.xids());
             }
@@ -158,23 +192,31 @@ final class TableReading {
         }
     }
 
-    private void commit(WalSegmentName segment, EndRecord commit, List<CountedRows> rows) {
-        if (rows.isEmpty()) {
+    private void commit(
+            WalSegmentName segment, EndRecord commit, List<CountedRows> rows, @Nullable CatalogCommit catalogs) {
+        Set<Id> altered = catalogs == null
+                ? Set.of()
+                : Stream.concat(catalogs.relations().stream(), ddl.losingFiles(commit.lsn()).stream())
+                        .filter(relation -> tables.includes(relation, commit.lsn()))
+                        .collect(Collectors.toSet());
+        if (rows.isEmpty() && altered.isEmpty()) {
             return;
         }
         Map<Below, List<CountedRows>> sorted =
                 rows.stream().collect(Collectors.groupingBy(one -> one.belongs(inheritance)));
         List<CountedRows> sure = CountedRows.summed(sorted.getOrDefault(Below.YES, List.of()));
         List<CountedRows> unsure = CountedRows.summed(sorted.getOrDefault(Below.PERHAPS, List.of()));
-
-        if (!sure.isEmpty() || !unsure.isEmpty()) {
-            committed.add(() -> new CommittedRows(
-                    segment,
-                    commit.lsn(),
-                    commit.xid(),
-                    commit.time(),
-                    CountedRows.named(sure),
-                    CountedRows.named(unsure)));
-        }
+        committed.add(() -> new CommittedRows(
+                segment,
+                commit.lsn(),
+                commit.xid(),
+                commit.time(),
+                CountedRows.named(sure),
+                CountedRows.named(unsure),
+                catalogs == null
+                        ? List.of()
+                        : ddl.of(catalogs, altered::contains).stream()
+                                .filter(one -> one.action() != Ddl.Action.COLUMNS_CHANGED)
+                                .toList()));
     }
 }

@@ -11,8 +11,9 @@ import java.util.function.Predicate;
  * The changes that a person searches for.
  *
  * @param kinds other changes are not counted
+ * @param withDdl whether the search also reports the DDL that the metadata of segments points to: all but added and altered columns
  */
-public record WantedRows(WantedName table, Children children, Set<RowChange.Kind> kinds) {
+public record WantedRows(WantedName table, Children children, Set<RowChange.Kind> kinds, boolean withDdl) {
 
     /** Whether the partitions of the table count, and the tables that inherit from it. */
     public enum Children {
@@ -23,6 +24,16 @@ public record WantedRows(WantedName table, Children children, Set<RowChange.Kind
 
     public WantedRows {
         kinds = Set.copyOf(kinds);
+    }
+
+    /** Asks for one kind of change in rows. */
+    public static WantedRows of(WantedName table, Children children, RowChange.Kind kind) {
+        return new WantedRows(table, children, Set.of(kind), /* withDdl= */ false);
+    }
+
+    /** Asks for all changes of a table and its partitions. */
+    public static WantedRows everything(WantedName table) {
+        return new WantedRows(table, Children.INCLUDED, Set.of(RowChange.Kind.values()), /* withDdl= */ true);
     }
 
     /** Returns whether a segment may have such a change in one of these files. A move between partitions is logged as a delete. */

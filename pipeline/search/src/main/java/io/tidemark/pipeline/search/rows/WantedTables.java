@@ -119,6 +119,18 @@ final class WantedTables {
         return parents.isEmpty() ? Belonging.NONE : new Belonging(Below.NO, parents);
     }
 
+    /** Returns whether a relation is a wanted table, or a partition of one before or after the commit that {@link Inheritance} is just taking. */
+    boolean includes(Id relation, Lsn commit) {
+        Belonging belonging = of(new TableNames.Owner(relation, /* isKnown= */ true), commit);
+        return belonging.at(inheritance, relation, Lsn.INVALID) == Below.YES
+                || belonging.at(inheritance, relation, commit) == Below.YES;
+    }
+
+    /** Returns whether a relation is or has been one of the wanted tables or their partitions. */
+    boolean mayInclude(Id relation) {
+        return roots.containsKey(relation) || above.containsKey(relation);
+    }
+
     private boolean hasTheName(Id table, Lsn at) {
         Lsn until = roots.get(table);
         return until != null && at.isBefore(until);

@@ -160,8 +160,7 @@ final class RowSearchTest {
         UnsureChanges unsure = new UnsureChanges();
 
         search().ofTable(
-                        new WantedRows(
-                                WantedName.ofRelation("orders", null), WantedRows.Children.INCLUDED, Set.of(DELETED)),
+                        WantedRows.of(WantedName.ofRelation("orders", null), WantedRows.Children.INCLUDED, DELETED),
                         Lsn.INVALID,
                         LogSpan.END,
                         unsure);
@@ -298,7 +297,7 @@ final class RowSearchTest {
     private List<String> found(String table, WantedRows.Children children, Set<RowChange.Kind> kinds) {
         List<String> found = new ArrayList<>();
         doubts.addAll(search().ofTable(
-                        new WantedRows(WantedName.ofRelation(table, null), children, kinds),
+                        new WantedRows(WantedName.ofRelation(table, null), children, kinds, /* withDdl= */ false),
                         Lsn.INVALID,
                         LogSpan.END,
                         commit -> found.add(commit.xid() + " "
