@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * The judge of the loads. A seed draws a schema, an accident and later work, and runs the commands that {@code extract} prints. A twin of the database has
  * had no accident. Afterwards both have the same rows and definitions, or the commands have refused and changed nothing. They may refuse only if later
- * work is in their way. {@code -Dtidemark.seeds=17} or {@code 1-50,77} runs these seeds.
+ * work is in their way. Each seed also draws a batch job, whose period is undone. {@code -Dtidemark.seeds=17} or {@code 1-50,77} runs these seeds.
  */
 @ExtendWith(TestEnvironment.Provided.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -44,7 +44,7 @@ final class DrawnLoadTest {
         DELETE,
         DROP_TABLE,
         TRUNCATE_TO_CSV,
-        BATCH_JOB,
+        ALTERING_MIGRATION,
         DROP_COLUMN,
         DROP_SCHEMA,
         MIGRATION,
@@ -78,13 +78,7 @@ final class DrawnLoadTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void printedCommands_giveTheTwin_orChangeNothing(long drawn) throws SQLException {
-        seed = drawn;
-        random = new Random(new SplittableRandom(seed).nextLong());
-        inBoth("DROP PUBLICATION IF EXISTS changes; DROP OWNED BY keeper, clerk, web CASCADE");
-        schema = new DrawnSchema("shop" + seed, random, bench.cluster.major());
-        String definition = schema.create();
-        inBoth(definition);
-        bench.cluster.backup(bench.server);
+        String definition = draw(drawn, "shop");
         Accident accident = Accident.values()[(int) ((seed - 1) % Accident.values().length)];
         System.out.println("seed " + seed + ": " + accident + " in\n" + definition);
         switch (accident) {
@@ -98,8 +92,20 @@ final class DrawnLoadTest {
             case DROP_SCHEMA -> dropSchema();
             case DROP_COLUMN -> dropColumn();
             case MIGRATION -> migration();
-            case BATCH_JOB -> batchJob();
+            case ALTERING_MIGRATION -> alteringMigration();
         }
+    }
+
+    /** Makes a new schema in both databases, and returns its statements. */
+    private String draw(long drawn, String name) throws SQLException {
+        seed = drawn;
+        random = new Random(new SplittableRandom(seed).nextLong());
+        inBoth("DROP PUBLICATION IF EXISTS changes; DROP OWNED BY keeper, clerk, web CASCADE");
+        schema = new DrawnSchema(name + seed, random, bench.cluster.major());
+        String definition = schema.create();
+        inBoth(definition);
+        bench.cluster.backup(bench.server);
+        return definition;
     }
 
     private void deleteRows(boolean undoes) throws SQLException {
@@ -206,49 +212,50 @@ final class DrawnLoadTest {
         inBoth(schema.insert());
         assertThat(bench.rescue(8, "--undo", "--xid=" + xid, "--out=" + seed + ".sql")
                         .errors())
-                .contains("--table NAME");
+                .contains("values of enums", "--undo --table " + schema.name + ".");
         requireTwin(script("--undo", "--xid=" + xid, "--table=live." + schema.item));
     }
 
-    private void batchJob() throws SQLException {
-        String from = Cluster.text(live, "SELECT clock_timestamp()");
-        List<String> good = new ArrayList<>(
-                List.of(UndoBench.commit(live, "UPDATE " + schema.item + " SET price = 2 WHERE id = 50")));
-        run(twin, "UPDATE @.item SET price = 2 WHERE id = 50");
-        for (int id = 10; id < 40; id++) {
-            String one = " WHERE id = " + (id % 12 == 0 ? 11 : id);
-            run(
-                    live,
-                    switch (random.nextInt(6)) {
-                        case 0 -> "DELETE FROM @.item" + one;
-                        case 1 ->
-                            "INSERT INTO @.item (id, part, n, name, price) VALUES (" + (500 + id) + ", 0, 1, 'bad', 1)";
-                        case 2 ->
-                            "UPDATE @.item SET part = 1 - part" + one
-                                    + "; UPDATE @.item SET price = 3 WHERE id > 500 AND id < 600";
-                        case 3 ->
-                            "UPDATE @.item SET price = price + 1 WHERE id = 10; SAVEPOINT s; DELETE FROM @.item; ROLLBACK TO s";
-                        default -> "UPDATE @.item SET price = 0.1" + one;
-                    });
-            if (random.nextInt(3) == 0) {
-                String work = random.nextBoolean()
-                        ? schema.insert()
-                        : "UPDATE " + schema.item + " SET price = price + 1 WHERE id = " + (49 + id % 11);
-                good.add(UndoBench.commit(live, work));
-                run(twin, work);
-            }
-            if (random.nextInt(8) == 0) {
-                Cluster.execute(live, "VACUUM (TRUNCATE off) " + schema.item);
-            }
+    /** One transaction drops a column, changes a type and spoils rows of another table. */
+    private void alteringMigration() throws SQLException {
+        // No UPDATE passes a constraint that an old row breaks.
+        inBoth("ALTER TABLE @.item DROP CONSTRAINT IF EXISTS priced, DROP CONSTRAINT IF EXISTS named");
+        inBoth("INSERT INTO @.other VALUES (1, 'sad'), (2, 'ok')");
+        String xid = UndoBench.commit(
+                live,
+                PgTde.UNENFORCED
+                        + "ALTER TABLE @.item DROP note, ALTER touched TYPE bigint; UPDATE @.other SET mood = 'glad'"
+                                .replace("@", schema.name));
+        inBoth("INSERT INTO @.other VALUES (3, 'ok')");
+        String said = bench.goTheWayBack(bench.rescue(8, "--undo", "--xid=" + xid, "--out=" + seed + ".sql"));
+
+        assertThat(UndoBench.rows(live, schema.name + ".other")).isEqualTo(UndoBench.rows(twin, schema.name + ".other"));
+        if (schema.hasKey && schema.shape != DrawnSchema.Shape.INHERITED) {
+            run(live, "DROP TABLE @.item_before");
+            requireTwin("true");
+        } else {
+            assertThat(said).contains("no key");
         }
-        String to = Cluster.text(live, "SELECT clock_timestamp()");
+    }
+
+    @ParameterizedTest(name = "period of seed {0}")
+    @MethodSource("seeds")
+    void undoOfAPeriod_givesTheTwin_orChangesNothing(long drawn) throws SQLException {
+        String definition = draw(drawn, "job");
+        DrawnPeriod.Job job = new DrawnPeriod(bench, live, twin, schema, random).run();
         laterInserts();
-        requireTwin(script(
-                "--undo",
-                "--table=live." + schema.item,
-                "--from=" + from,
-                "--to=" + to,
-                "--leave-out=" + String.join(",", good)));
+        System.out.println("period of seed " + seed + ": " + job.story() + " in\n" + definition);
+        List<String> spoilt = state(LIVE, live);
+
+        Programs.Outcome outcome =
+                bench.shell(bench.typed(job.options().toArray(String[]::new)) + " --out - | " + bench.psqlFor(LIVE));
+
+        assertThat(outcome.succeeded() || job.mayRefuse()).as("seed " + seed + ": " + outcome.said()).isTrue();
+        assertThat(outcome.errors()).doesNotContain("Exception");
+        assertThat(state(LIVE, live))
+                .as("seed " + seed + ": " + outcome.said())
+                .containsExactlyElementsOf(outcome.succeeded() ? state(TWIN, twin) : spoilt);
+        System.out.println("period of seed " + seed + (outcome.succeeded() ? " was exact" : " was refused: " + outcome.errors()));
     }
 
     private String before(String statement) {

@@ -183,6 +183,25 @@ final class UndoBench implements AutoCloseable {
         load(must(cluster.product().launcher() + " " + hint.group(1)));
     }
 
+    /** Runs the commands with which a refusal leads back from a migration, and those that they print. Returns all that they have said. */
+    String goTheWayBack(Programs.Outcome refusal) {
+        StringBuilder said = new StringBuilder();
+        for (String line : refusal.errors().lines().toList()) {
+            if (line.startsWith("  tidemark extract ")) {
+                String report = must(cluster.product().launcher() + line.substring("  tidemark".length())
+                                .replace(" --out -", line.contains("--undo") ? " --out -" : " --pg-dump " + pgDump + " --out -"))
+                        .said();
+                said.append(report);
+                Matcher then = Pattern.compile("(?m)^then +(.*)$").matcher(report);
+                while (then.find()) {
+                    said.append(must(then.group(1)).said());
+                }
+            }
+        }
+        System.out.println(said);
+        return said.toString();
+    }
+
     Programs.Outcome must(String commands) {
         // A file keeps the characters that Java cannot put into an argument in every locale.
         Path script = cluster.newFile("commands" + scripts++, commands.getBytes(StandardCharsets.UTF_8));

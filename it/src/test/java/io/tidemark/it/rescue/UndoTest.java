@@ -93,7 +93,7 @@ final class UndoTest {
                 "DELETE FROM twins WHERE ctid = '(0,1)'; INSERT INTO keyed VALUES (1); CREATE VIEW made AS SELECT");
 
         assertThat(bench.extract(8, "--undo", "--xid", xid, "--out", "none.sql").errors())
-                .contains("DDL", "public.keyed", "--table");
+                .contains("DDL", "created view postgres.public.made", "--table public.keyed");
         assertThat(bench.extract(8, "--undo", "--xid", xid, "--table", "twins", "--out", "none.sql")
                         .errors())
                 .contains("has no key");

@@ -58,7 +58,7 @@ final class DumpOptions {
     @Option(
             names = DRY_RUN,
             description =
-                    "For a whole database or schemas: write no dump, and only print the commands. With --out -, they load it through a pipe. For the undo of a period: only list its transactions.")
+                    "For a whole database or schemas: write no dump, and only print the commands. With --out -, they load it through a pipe. With --undo: write no script, and list the transactions with their columns and keys.")
     boolean dryRun;
 
     /**

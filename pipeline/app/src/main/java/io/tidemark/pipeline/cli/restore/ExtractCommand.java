@@ -45,6 +45,7 @@ import picocli.CommandLine.Spec;
             "tidemark extract --undo --before 'delete from shop.orders' --out undo.sql",
             "tidemark extract --table shop.orders --before 'drop table shop.orders' --out orders.sql",
             "tidemark extract --undo --table orders --from 02:00 --to 02:10 --out undo.sql",
+            "tidemark extract --undo --table orders --from 02:00 --to 09:00 --where 'id = 42' --dry-run",
             "tidemark extract --table orders --time 02:00 --load-as orders_before --out before.sql",
             "tidemark extract --before 'drop schema acme' --out acme.dump",
             "tidemark extract --before 'drop database shop' --out shop.dump",
@@ -126,11 +127,14 @@ public final class ExtractCommand implements Verb {
 
     @Override
     public boolean recovers() {
-        return !dumping.dryRun;
+        return !dumping.dryRun || undoing.undo;
     }
 
     @Override
     public ExitCode run(CommandContext context) {
+        if (!(undoing.undo && dumping.dryRun)) {
+            where.requireGiven();
+        }
         List<WantedName> schemas = dumping.namedSchemas();
         List<WantedName> names = tables.stream()
                 .map(table -> OptionText.parsed("--table", table, text -> WantedName.ofRelation(text, null)))
@@ -153,7 +157,7 @@ public final class ExtractCommand implements Verb {
             dumping.run(
                     context,
                     asked,
-                    new DumpOptions.Wanted(named, schemas, where, scope(), pgDump(context), typed(), wayOut()));
+                    new DumpOptions.Wanted(named, schemas, where, scope(), pgDump(context), typed(), wayOut(context)));
             return ExitCode.DONE;
         }
         try {
@@ -180,7 +184,8 @@ public final class ExtractCommand implements Verb {
         undoing.run(
                 context,
                 asked,
-                new UndoOptions.Wanted(named, names, condition(), where, scope(), typed(), wayOut(), dumping.dryRun));
+                new UndoOptions.Wanted(
+                        named, names, condition(), where, scope(), typed(), wayOut(context), dumping.dryRun));
     }
 
     private @Nullable RowCondition condition() {
@@ -210,7 +215,7 @@ public final class ExtractCommand implements Verb {
             throw new UsageError(
                     "a schema is written in pg_dump's custom format, and not as a script or CSV",
                     (format == null ? "" : "leave --format out, and ") + "give --out "
-                            + ShellWord.of(WholeDatabaseHint.dumpBeside(where.out))
+                            + ShellWord.of(OtherWays.dumpBeside(where.out))
                             + "; or name single tables with --table");
         }
         return isPossible && isCustom;
@@ -224,8 +229,9 @@ public final class ExtractCommand implements Verb {
         return pgDump == null ? null : OptionText.path("--pg-dump", context.workingDirectory(), pgDump);
     }
 
-    private RefusalHints wayOut() {
-        return new WholeDatabaseHint(typed(), where.out, undoing.undo ? asked.target : null, undoing.period.from);
+    private RefusalHints wayOut(CommandContext context) {
+        return new OtherWays(
+                context.cluster(), typed(), where.out, undoing.undo ? asked.target : null, undoing.period.from);
     }
 
     private OwnCommand typed() {
@@ -255,7 +261,7 @@ public final class ExtractCommand implements Verb {
     private void extractTables(CommandContext given, List<String> named, List<WantedName> names) {
         undoing.requireUnused(dataOnly ? Set.of(UndoOptions.SKIP_CONFLICTS) : Set.of());
         if (dumping.dryRun) {
-            throw new UsageError("--dry-run is only for a whole database, a schema, or the undo of a period");
+            throw new UsageError("--dry-run is only for a whole database, a schema, or an undo");
         }
         if (names.isEmpty()) {
             throw new UsageError(
@@ -275,7 +281,7 @@ public final class ExtractCommand implements Verb {
                             context,
                             request.goal().databases().stream().findFirst().orElse(null)));
             ExtractOperation.Extracted done = new ExtractOperation(
-                            context.site(), sources, rules, asked.audience(context), scope(), wayOut())
+                            context.site(), sources, rules, asked.audience(context), scope(), wayOut(context))
                     .run(request, export(names, output), aim.point(), pgDump(context));
             if (asked.json) {
                 context.console()

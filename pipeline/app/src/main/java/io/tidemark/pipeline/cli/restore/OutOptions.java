@@ -21,8 +21,8 @@ final class OutOptions {
     @Option(
             names = "--out",
             paramLabel = "FILE",
-            required = true,
-            description = "The new file, which gets mode 0600; or - for a pipe into psql or pg_restore.")
+            description =
+                    "The new file, which gets mode 0600; or - for a pipe into psql or pg_restore. Required, except for --undo --dry-run.")
     String out = "";
 
     @Option(
@@ -30,6 +30,19 @@ final class OutOptions {
             description =
                     "Write the rows into a file even though pg_tde encrypts the cluster. The file is not encrypted. A pipe needs no option.")
     boolean allowPlaintext;
+
+    void requireGiven() {
+        if (out.isEmpty()) {
+            throw new UsageError(
+                    "Missing required option: '--out=FILE'", "name a new file, or give --out - and a pipe");
+        }
+    }
+
+    /** Returns whether standard output may show values of encrypted rows to a person. */
+    ExportOutput.Plaintext onScreen(CommandContext given) {
+        return new ExportOutput.Plaintext(
+                allowPlaintext || given.console().outIsPipe() || given.console().outIsTerminal(), null);
+    }
 
     boolean isStream() {
         return out.equals("-");

@@ -1,14 +1,10 @@
 package io.tidemark.pipeline.cli.restore;
 
-import io.tidemark.crypto.postgres.Lsn;
-import io.tidemark.pipeline.base.event.Plural;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.cli.command.CommandContext;
-import io.tidemark.pipeline.cli.console.Output;
+import io.tidemark.pipeline.cli.restore.HistoryText.Listed;
 import io.tidemark.pipeline.cli.text.OptionText;
-import io.tidemark.pipeline.cli.text.TextTable;
 import io.tidemark.pipeline.repository.catalog.text.TargetTime;
-import io.tidemark.pipeline.repository.json.Json;
 import io.tidemark.pipeline.restore.RestoreSources;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
@@ -17,7 +13,6 @@ import io.tidemark.pipeline.restore.time.TimeReader;
 import io.tidemark.pipeline.search.before.UndonePeriod;
 import io.tidemark.pipeline.search.before.UndoneStatement;
 import io.tidemark.pipeline.search.find.TimeWindow;
-import io.tidemark.pipeline.search.rows.TableRows;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
@@ -47,15 +42,6 @@ final class PeriodOptions {
             split = ",",
             description = "Transactions of the period that stay; may be repeated.")
     List<String> leftOut = List.of();
-
-    /** A transaction of the period, as {@code --json} prints it. */
-    record Listed(
-            long xid,
-            Instant time,
-            Lsn lsn,
-            List<TableRows.Shown> tables,
-            boolean undone,
-            @Json.Hidden String what) {}
 
     boolean isAsked() {
         return from != null || to != null || !leftOut.isEmpty();
@@ -110,27 +96,8 @@ final class PeriodOptions {
     List<Listed> listed(UndonePeriod.Found found) {
         Set<Long> staying = xids();
         return found.listed().stream()
-                .map(one -> new Listed(
-                        one.xid(),
-                        one.time(),
-                        one.lsn(),
-                        one.tables().stream().map(TableRows::shown).toList(),
-                        !staying.contains(one.xid()),
-                        one.tables().stream()
-                                .map(rows -> rows.table() + ": " + TableRows.counts(rows::of))
-                                .collect(Collectors.joining("; "))))
+                .map(one -> Listed.of(one.xid(), one.time(), one.lsn(), one.tables(), one.ddl()))
+                .map(one -> staying.contains(one.xid()) ? one.staying() : one)
                 .toList();
-    }
-
-    static void print(List<Listed> listed, Output out) {
-        TextTable table = new TextTable("time", "xid", "", "what");
-        listed.forEach(one -> table.row(
-                TargetTime.print(one.time(), ZoneId.systemDefault()),
-                Long.toString(one.xid()),
-                one.undone() ? "undo" : "stays",
-                one.what()));
-        table.print(out);
-        out.println(Plural.of(listed.stream().filter(Listed::undone).count(), "transaction")
-                + " to undo. --leave-out XID,XID keeps single ones.");
     }
 }

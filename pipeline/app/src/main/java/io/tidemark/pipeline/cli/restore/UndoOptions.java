@@ -2,14 +2,13 @@ package io.tidemark.pipeline.cli.restore;
 
 import static java.util.Objects.requireNonNull;
 
-import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.config.RehearsalRules;
 import io.tidemark.pipeline.base.event.Plural;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.base.hint.OwnCommand;
-import io.tidemark.pipeline.base.host.ShellWord;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.console.Console.Weight;
+import io.tidemark.pipeline.cli.restore.HistoryText.Listed;
 import io.tidemark.pipeline.cli.text.OptionText;
 import io.tidemark.pipeline.repository.json.Json;
 import io.tidemark.pipeline.rescue.CopyScope;
@@ -17,7 +16,9 @@ import io.tidemark.pipeline.rescue.RefusalHints;
 import io.tidemark.pipeline.rescue.UndoOperation;
 import io.tidemark.pipeline.rescue.scratch.RowCondition;
 import io.tidemark.pipeline.rescue.scratch.ScriptFrame;
+import io.tidemark.pipeline.rescue.undo.History;
 import io.tidemark.pipeline.rescue.undo.Undo;
+import io.tidemark.pipeline.rescue.undo.UndoneColumns;
 import io.tidemark.pipeline.restore.RestoreSources;
 import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
@@ -26,19 +27,18 @@ import io.tidemark.pipeline.runtime.report.Printable;
 import io.tidemark.pipeline.search.before.TurningPoint;
 import io.tidemark.pipeline.search.before.UndonePeriod;
 import io.tidemark.pipeline.search.before.UndoneStatement;
+import io.tidemark.pipeline.search.find.WrittenTransaction;
 import io.tidemark.pipeline.search.names.WantedName;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The options of {@code extract --undo}, and what it prints. */
+/** The options of {@code extract --undo}. */
 final class UndoOptions {
     static final String SKIP_CONFLICTS = "--skip-conflicts";
+    static final String UNALTERED_COLUMNS = "*";
 
     @Option(
             names = "--undo",
@@ -56,7 +56,7 @@ final class UndoOptions {
             names = "--column",
             paramLabel = "NAME",
             description =
-                    "With --undo: set back only this column, in the updated rows; may be repeated. Inserts and deletes stay.")
+                    "With --undo: set back only this column, in the updated rows; may be repeated. '*' is each column that the transaction's DDL has left alone. Inserts and deletes stay.")
     List<String> columns = List.of();
 
     @Mixin
@@ -77,11 +77,12 @@ final class UndoOptions {
             RefusalHints wayOut,
             boolean isDryRun) {}
 
-    /** What {@code --json} prints. A dry run has only the transactions. */
+    /** What {@code --json} prints. A dry run has no script, and only a dry run has rows. */
     record Result(
             @Json.Inline UndoOperation.@Nullable Undone undone,
             @Json.IfPresent TurningPointText.@Nullable Report before,
-            @Json.IfPresent @Nullable List<PeriodOptions.Listed> transactions) {}
+            @Json.IfPresent @Nullable List<Listed> transactions,
+            @Json.IfPresent @Nullable List<History.Row> rows) {}
 
     /** @param allowed the options that have a meaning without {@code --undo} too */
     void requireUnused(Set<String> allowed) {
@@ -101,96 +102,107 @@ final class UndoOptions {
 
     void run(CommandContext given, ScratchOptions asked, Wanted wanted) {
         if (!period.isAsked()) {
-            requireTransaction(asked.target, wanted);
+            requireTransaction(asked.target);
         }
-        request(given, wanted, null).output().requireWritable();
-        CommandContext context = wanted.isDryRun()
-                ? given
-                : wanted.where().besideTheRows(given, asked, "lead them into psql: add | psql -X -d DATABASE");
+        Undo.Request request = new Undo.Request(wanted.tables(), wanted.condition(), columns());
+        CommandContext context = given;
+        if (!wanted.isDryRun()) {
+            script(given, wanted, null).output().requireWritable();
+            context = wanted.where().besideTheRows(given, asked, "lead them into psql: add | psql -X -d DATABASE");
+        } else if (!asked.json) {
+            context = given.with(given.console().besideData());
+        }
         RehearsalRules rules = asked.rules(context, null);
         try (RestoreSources sources = asked.sources(context)) {
             UndoOperation operation = new UndoOperation(
                     context.site(), sources, rules, asked.audience(context), wanted.scope(), wanted.wayOut());
-            Result result = period.isAsked()
-                    ? ofPeriod(given, context, asked, wanted, operation)
-                    : ofTransaction(given, context, asked, wanted, operation);
-            UndoOperation.Undone done = result.undone();
-            if (asked.json) {
-                context.console().out().json(result);
-            } else if (done != null) {
-                lines(done.written(), result.transactions(), context.cluster())
-                        .forEach(line -> context.console().report(Weight.GOOD).println(Printable.of(line)));
+            Aim aim = period.isAsked()
+                    ? ofPeriod(context, asked, wanted, sources)
+                    : ofTransaction(context, asked, wanted, sources);
+            if (wanted.isDryRun()) {
+                show(
+                        given,
+                        asked,
+                        aim,
+                        request,
+                        operation.show(aim.work(), request, wanted.where().onScreen(given)));
+            } else {
+                Undo.Script script = script(given, wanted, aim.work().request());
+                report(context, asked, aim, request, operation.write(aim.work(), request, script));
             }
         }
     }
 
+    /**
+     * @param before null without {@code --before}
+     * @param listed null for one transaction
+     */
+    private record Aim(
+            UndoOperation.Work work,
+            TurningPointText.@Nullable Report before,
+            @Nullable List<Listed> listed) {}
+
+    private UndoneColumns columns() {
+        if (columns.contains(UNALTERED_COLUMNS)) {
+            return UndoneColumns.UNALTERED;
+        }
+        return columns.isEmpty()
+                ? UndoneColumns.WHOLE_ROWS
+                : new UndoneColumns(
+                        UndoneColumns.Scope.NAMED,
+                        columns.stream()
+                                .map(column ->
+                                        String.valueOf(OptionText.parsed("--column", column, WantedName::ofDatabase)
+                                                .database()))
+                                .toList());
+    }
+
     /** @param restore null if it is not known yet */
-    private Undo.Request request(CommandContext given, Wanted wanted, @Nullable RestoreRequest restore) {
+    private Undo.Script script(CommandContext given, Wanted wanted, @Nullable RestoreRequest restore) {
         String database = restore == null
                 ? null
                 : restore.goal().databases().stream().findFirst().orElse(null);
-        return new Undo.Request(
-                wanted.tables(),
-                columns.stream()
-                        .map(column -> String.valueOf(OptionText.parsed("--column", column, WantedName::ofDatabase)
-                                .database()))
-                        .toList(),
+        return new Undo.Script(
                 conflicts(),
-                wanted.where().output(given, OutOptions.pipe(given, wanted.typed(), database, "psql -X "::concat)));
+                wanted.where().output(given, OutOptions.pipe(given, wanted.typed(), database, UndoOptions::psql)));
     }
 
-    private Result ofTransaction(
-            CommandContext given,
-            CommandContext context,
-            ScratchOptions asked,
-            Wanted wanted,
-            UndoOperation operation) {
+    /** @param connection the option {@code -d} */
+    static String psql(String connection) {
+        return "psql -X " + connection;
+    }
+
+    private static Aim ofTransaction(
+            CommandContext context, ScratchOptions asked, Wanted wanted, RestoreSources sources) {
         ScratchOptions.Aim aim = asked.aim(
-                context,
-                operation.sources(),
-                wanted.databases(),
-                statement -> statement.with(UndoneStatement.Remedy.UNDO_SCRIPT));
+                context, sources, wanted.databases(), statement -> statement.with(UndoneStatement.Remedy.UNDO_SCRIPT));
         RestoreRequest request = ExtractCommand.inDatabase(aim, context.console());
         TurningPoint point = aim.point();
-        return new Result(
-                operation.run(
+        return new Aim(
+                new UndoOperation.Transaction(
                         request.with(request.goal().withInclusion(RecoveryGoal.Inclusion.EXCLUSIVE)),
                         request.goal().target() instanceof RecoveryTarget.Transaction named
                                 ? named.xid()
-                                : requireNonNull(point).removed().xid(),
-                        request(given, wanted, request)),
+                                : requireNonNull(point).removed().xid()),
                 point == null ? null : new TurningPointText(point).report(),
                 null);
     }
 
-    private Result ofPeriod(
-            CommandContext given,
-            CommandContext context,
-            ScratchOptions asked,
-            Wanted wanted,
-            UndoOperation operation) {
+    private Aim ofPeriod(CommandContext context, ScratchOptions asked, Wanted wanted, RestoreSources sources) {
         RestoreRequest any = asked.request(context, wanted.databases());
-        UndonePeriod.Found found = period.find(context, asked, wanted, operation.sources(), any);
-        List<PeriodOptions.Listed> listed = period.listed(found);
-        if (!asked.json) {
-            PeriodOptions.print(
-                    listed,
-                    wanted.isDryRun()
-                            ? context.console().text()
-                            : context.console().report(Weight.GOOD));
+        UndonePeriod.Found found = period.find(context, asked, wanted, sources, any);
+        if (found.caveat() != null) {
+            asked.audience(context).remark("the archive has no commit after --to, and " + found.caveat());
         }
-        if (wanted.isDryRun()) {
-            return new Result(null, null, listed);
+        RestoreRequest request = RestoreSources.before(found, any);
+        if (wanted.databases().isEmpty() && found.database() != null) {
+            request = request.with(
+                    List.of(found.database()), request.destination().keys());
         }
-        RestoreRequest request = ExtractCommand.inDatabase(
-                new ScratchOptions.Aim(RestoreSources.before(found.before(), any), found.before()), context.console());
-        return new Result(operation.run(request, found, request(given, wanted, request)), null, listed);
+        return new Aim(new UndoOperation.Period(request, found), null, period.listed(found));
     }
 
-    private static void requireTransaction(TargetOptions target, Wanted wanted) {
-        if (wanted.isDryRun()) {
-            throw new UsageError("--dry-run is only for a whole database, a schema, or the undo of a period");
-        }
+    private static void requireTransaction(TargetOptions target) {
         if (target.before == null && target.xid == null) {
             throw new UsageError(
                     "--undo needs one transaction, or a period",
@@ -201,74 +213,44 @@ final class UndoOptions {
         }
     }
 
-    private List<String> lines(
-            Undo.Written done, @Nullable List<PeriodOptions.Listed> transactions, ClusterSettings cluster) {
-        List<String> lines = new ArrayList<>();
-        lines.add("undo        "
-                + (transactions == null
-                        ? "transaction " + done.xid()
-                        : Plural.of(
-                                transactions.stream()
-                                        .filter(PeriodOptions.Listed::undone)
-                                        .count(),
-                                "transaction"))
-                + " in database " + done.database() + ", " + OutOptions.place(done.file(), done.bytes()));
-        for (Undo.Table table : done.tables()) {
-            lines.add("            " + table.table() + ": " + table.deleted() + " deleted rows to insert, "
-                    + table.updated() + " updated rows to set back"
-                    + (table.changedColumns().isEmpty() ? "" : " (" + String.join(", ", table.changedColumns()) + ")")
-                    + ", " + table.inserted() + " inserted rows to delete");
+    private static void show(
+            CommandContext context, ScratchOptions asked, Aim aim, Undo.Request request, UndoOperation.Shown shown) {
+        WrittenTransaction one = shown.transaction();
+        List<Listed> listed = one == null
+                ? requireNonNull(aim.listed())
+                : List.of(Listed.of(
+                        one.xid(),
+                        requireNonNull(one.time()),
+                        one.last().lsn(),
+                        one.tables(),
+                        one.ddl().relations()));
+        HistoryText text = HistoryText.of(listed, shown.history(), request);
+        if (asked.json) {
+            context.console()
+                    .out()
+                    .json(new Result(
+                            null,
+                            aim.before(),
+                            text.transactions(),
+                            shown.history().rows()));
+        } else {
+            text.print(context.console().text(), context.console().verbatim().out());
         }
-        if (done.largeObjects().saved() > 0) {
-            lines.add("            " + Plural.of(done.largeObjects().saved(), "large object") + " to bring back");
-        }
-        notes(done).forEach(note -> lines.add("note        " + note));
-        lines.add("privilege   " + TableReport.whoCanLoad(done.forcedRowSecurity())
-                + ", after GRANT SET ON PARAMETER session_replication_role"
-                + (done.isEncrypted() ? ", temp_file_limit" : "")
-                + ". The script keeps triggers from firing, and checks foreign keys itself");
-        lines.add(
-                "conflicts   "
-                        + (skipConflicts
-                                ? "rows that later work has touched are named and left out"
-                                : "if later work has touched these rows, the script names them and changes nothing; psql -v skip_conflicts=on leaves them out"));
-        if (done.tables().stream().anyMatch(table -> table.updated() > 0)) {
-            lines.add(
-                    "            psql -v merge_columns=on sets back the rows in which later work has changed only other columns");
-        }
-        Optional.ofNullable(done.file())
-                .ifPresent(file -> lines.add("next        psql -X " + PsqlCommand.connection(cluster, done.database())
-                        + " -f " + ShellWord.of(file)));
-        return lines;
     }
 
-    /** Returns what the script does not do, or does otherwise than usual. */
-    private static List<String> notes(Undo.Written done) {
-        List<String> notes = new ArrayList<>();
-        done.tables().stream()
-                .filter(table -> table.unpaired() > 0)
-                .forEach(table -> notes.add("the WAL does not show which of the deleted and inserted rows of "
-                        + table.table() + " are one updated row, so the script undoes or skips them together"));
-        if (!done.otherTables().isEmpty()) {
-            notes.add("the transaction has also changed " + String.join(", ", done.otherTables())
-                    + "; the script leaves these as they are");
+    private void report(
+            CommandContext context, ScratchOptions asked, Aim aim, Undo.Request request, UndoOperation.Undone done) {
+        List<Listed> listed = aim.listed();
+        if (asked.json) {
+            context.console().out().json(new Result(done, aim.before(), listed, null));
+            return;
         }
-        Undo.LargeObjectCounts objects = done.largeObjects();
-        if (objects.created() > 0) {
-            notes.add("the transaction has created " + objects(objects.created(), objects.firstCreated())
-                    + "; the script removes none, because later rows may refer to them");
-        }
-        if (objects.changed() > 0) {
-            notes.add("the transaction has changed " + objects(objects.changed(), objects.firstChanged())
-                    + " in place; the script does not set that back");
-        }
-        return notes;
-    }
-
-    private static String objects(long count, List<Long> first) {
-        return Plural.of(count, "large object")
-                + first.stream()
-                        .map(String::valueOf)
-                        .collect(Collectors.joining(", ", " (", count > first.size() ? " and more)" : ")"));
+        String work = (request.condition() == null ? "" : "the matching rows of ")
+                + (listed == null
+                        ? "transaction " + done.written().xid()
+                        : Plural.of(listed.stream().filter(Listed::undone).count(), "transaction"));
+        new UndoReport(work, done.written(), conflicts(), context.cluster())
+                .lines()
+                .forEach(line -> context.console().report(Weight.GOOD).println(Printable.of(line)));
     }
 }

@@ -20,7 +20,7 @@ import java.util.Locale;
  * @param lookup an SQL expression for its name where the file is loaded. A table that was created again may have it under another name
  * @param isCalled whether {@code last} was handed out
  */
-record SourceSequence(String name, String lookup, long increment, long last, boolean isCalled) {
+public record SourceSequence(String name, String lookup, long increment, long last, boolean isCalled) {
     /** Finds the sequences that the tables or their partitioned parents own, or call in the default of a column or of its domain. */
     private static final String USED = """
         WITH asked AS (SELECT unnest(%s)::oid AS oid),
@@ -63,7 +63,7 @@ record SourceSequence(String name, String lookup, long increment, long last, boo
         END""";
 
     /** @param tables with their schemas, quoted for SQL */
-    static List<SourceSequence> of(PostgresConnection session, List<String> tables) {
+    public static List<SourceSequence> of(PostgresConnection session, List<String> tables) {
         List<SourceSequence> found = new ArrayList<>();
         for (QueryResult.Row row :
                 awaitList(session.rows(String.format(Locale.ROOT, USED, ScriptText.relations(tables))))) {
@@ -85,7 +85,7 @@ record SourceSequence(String name, String lookup, long increment, long last, boo
     }
 
     /** Returns a statement for the script, which needs its safe search path. */
-    String forward() {
+    public String forward() {
         return "-- Moves a sequence forward if it is behind its value at the target, and never back.\n"
                 + ScriptText.block(String.format(Locale.ROOT, FORWARD, lookup, last, isCalled, Long.signum(increment)));
     }

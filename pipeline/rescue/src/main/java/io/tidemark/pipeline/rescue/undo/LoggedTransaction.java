@@ -16,6 +16,7 @@ import io.tidemark.pipeline.postgres.wal.WalRecord;
 import io.tidemark.pipeline.postgres.wal.log.TransactionEnd;
 import io.tidemark.pipeline.postgres.wal.rmgr.EndRecord;
 import io.tidemark.pipeline.postgres.wal.rmgr.MainData;
+import io.tidemark.pipeline.postgres.wal.rmgr.XactData;
 import io.tidemark.pipeline.postgres.wal.rmgr.XlogData;
 import io.tidemark.pipeline.repository.catalog.log.LogQuestion;
 import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
@@ -28,7 +29,6 @@ import io.tidemark.pipeline.restore.log.ReplayedLog;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.search.before.UndonePeriod;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
@@ -51,40 +51,35 @@ import org.jspecify.annotations.Nullable;
 /**
  * What the WAL says about one committed transaction, or about those of a period together.
  *
- * @param commit where its commit record begins; for a period, that of the last one
- * @param xids its own ID, and those of its committed subtransactions
- * @param pages the pages in which it has changed rows, by their files
+ * @param xid for a period, that of the first undone transaction
+ * @param commit where its commit record begins; for a period, that of the last undone one
+ * @param xids its own ID and those of its committed subtransactions, each with the ID of the top-level transaction
+ * @param files those in which it has changed rows
  * @param dropped the files that its commit removes
- * @param isComplete false if it may have begun before the backup, so that {@code pages} may lack some
+ * @param changesCatalogs false if it has certainly run no DDL; a period does not say that
+ * @param isComplete false if it may have begun before the backup, so that {@code files} may lack some
  * @param period null for one transaction
  */
 public record LoggedTransaction(
         long xid,
         Lsn commit,
-        Set<Long> xids,
-        Map<RelFileLocator, Pages> pages,
+        Map<Long, Long> xids,
+        Set<RelFileLocator> files,
         List<RelFileLocator> dropped,
+        boolean changesCatalogs,
         boolean isComplete,
         @Nullable Period period) {
 
     /**
      * @param undone how many transactions are undone
      * @param staying those of {@code xids} whose work stays
+     * @param firstRecord no record of the transactions is earlier
      */
-    public record Period(int undone, Set<Long> staying) {}
+    public record Period(int undone, Set<Long> staying, Lsn firstRecord, Lsn lastCommit) {}
 
     private static final long SHARED = 0;
     private static final Pattern CHECKPOINT =
             Pattern.compile("(?m)^CHECKPOINT LOCATION: ([0-9A-F]{1,8}/[0-9A-F]{1,8})$");
-
-    /** The first and the last of some pages. */
-    public record Pages(long first, long last) {
-        static final Pages ALL = new Pages(0, 0xFFFF_FFFEL);
-
-        Pages and(Pages other) {
-            return new Pages(Math.min(first, other.first), Math.max(last, other.last));
-        }
-    }
 
     /**
      * Reads the WAL of a plan.
@@ -120,93 +115,120 @@ public record LoggedTransaction(
                             ? "name that one: --xid " + end.xid()
                             : "`tidemark wal find` lists transactions");
         }
-        Set<Long> xids = new HashSet<>(end.subtransactions());
-        xids.add(xid);
-        return read(plan, xid, end.lsn(), xids, trail, null);
+        Map<Long, Long> xids = new HashMap<>(Map.of(xid, xid));
+        end.subtransactions().forEach(subtransaction -> xids.put(subtransaction, xid));
+        Reading reading = new Reading(xids.keySet(), end.lsn(), trail);
+        Lsn redo = plan.draft().backup().redo();
+        boolean isComplete = beganAfterBackup(plan, xid);
+        if (trail != null && !isComplete) {
+            segmentsBefore(log, redo, xid).forEach(segment -> awaitDone(log.records(segment, reading)));
+        }
+        reading.read(log, redo);
+        XactData.Completion commit = Optional.ofNullable(reading.commit)
+                .filter(EndRecord::hasAllRemovals)
+                .orElseThrow(() -> new RefusedForSafety(
+                        "transaction " + xid + " removes too many files to tell which tables it has changed",
+                        "restore a copy to just before it: --xid " + xid + " with --exclusive"))
+                .completion();
+        return new LoggedTransaction(
+                xid,
+                end.lsn(),
+                xids,
+                reading.files,
+                commit.droppedRelations(),
+                commit.invalidations() > 0,
+                isComplete,
+                null);
     }
 
-    /** Reads the WAL of a period once, however many transactions it has. The plan ends before the first one. */
+    /** Reads the WAL of a period once, however many transactions it has. The plan ends at its start. */
     public static LoggedTransaction find(RestorePlan plan, UndonePeriod.Found found, RowTrail trail) {
         ReplayedLog log = plan.draft().log();
         NavigableMap<Lsn, Boolean> stays = new TreeMap<>();
         found.undone().forEach(one -> stays.put(one.lsn(), false));
-        found.between().forEach(one -> stays.put(one.lsn(), true));
-        Set<Long> xids = new HashSet<>();
+        found.staying().forEach(one -> stays.put(one.lsn(), true));
+        Map<Long, Long> xids = new HashMap<>();
         Set<Long> staying = new HashSet<>();
         for (WalSegmentName segment :
                 stays.keySet().stream().map(log::segmentAt).distinct().toList()) {
             awaitDone(log.records(segment, record -> {
                 Boolean own = stays.get(record.start().lsn());
                 if (own != null) {
-                    List<Long> all = EndRecord.commit(record).orElseThrow().xids();
-                    xids.addAll(all);
-                    staying.addAll(own ? all : List.of());
+                    EndRecord commit = EndRecord.commit(record).orElseThrow();
+                    commit.xids().forEach(one -> xids.put(one, commit.xid()));
+                    staying.addAll(own ? commit.xids() : List.of());
                 }
             }));
         }
         trail.followDeletes();
-        return read(
-                plan,
+        Reading reading = new Reading(xids.keySet(), found.commits().last(), trail);
+        reading.read(log, found.firstRecord());
+        return new LoggedTransaction(
                 found.undone().get(0).xid(),
-                stays.lastKey(),
+                found.undone().get(found.undone().size() - 1).lsn(),
                 xids,
-                trail,
-                new Period(found.undone().size(), staying));
+                reading.files,
+                List.of(),
+                /* changesCatalogs= */ false,
+                /* isComplete= */ true,
+                new Period(
+                        found.undone().size(),
+                        staying,
+                        found.firstRecord(),
+                        found.commits().last()));
     }
 
-    private static LoggedTransaction read(
-            RestorePlan plan, long xid, Lsn commit, Set<Long> xids, @Nullable RowTrail trail, @Nullable Period period) {
-        ReplayedLog log = plan.draft().log();
-        Lsn redo = plan.draft().backup().redo();
-        long least = Collections.min(xids);
-        long greatest = Collections.max(xids);
-        Map<RelFileLocator, Pages> pages = new HashMap<>();
-        List<RelFileLocator> dropped = new ArrayList<>();
-        Consumer<WalRecord> reading = record -> {
-            if (record.start().lsn().equals(commit)) {
-                dropped.addAll(EndRecord.commit(record)
-                        .filter(EndRecord::hasAllRemovals)
-                        .orElseThrow(() -> new RefusedForSafety(
-                                "transaction " + xid + " removes too many files to tell which tables it has changed",
-                                "restore a copy to just before it: --xid " + xid + " with --exclusive"))
-                        .completion()
-                        .droppedRelations());
-            } else if (xids.contains(record.xid())
-                    && RowChange.Kind.of(record.resourceManager().number(), record.operation()) != null) {
-                record.blocks()
-                        .forEach(block ->
-                                pages.merge(block.relation(), new Pages(block.block(), block.block()), Pages::and));
+    /** Collects the changes of rows by some transactions, up to a commit. */
+    private static final class Reading implements Consumer<WalRecord> {
+        private final Set<Long> xids;
+        private final Lsn last;
+        private final @Nullable RowTrail trail;
+        private final Set<RelFileLocator> files = new HashSet<>();
+        private @Nullable EndRecord commit;
+
+        Reading(Set<Long> xids, Lsn last, @Nullable RowTrail trail) {
+            this.xids = xids;
+            this.last = last;
+            this.trail = trail;
+        }
+
+        void read(ReplayedLog log, Lsn from) {
+            long least = Collections.min(xids);
+            long greatest = Collections.max(xids);
+            LogQuestion wrote = facts -> facts.xids() != null
+                    && facts.xids().least() <= greatest
+                    && facts.xids().greatest() >= least;
+            awaitDone(log.search(from, last.alignedDown(log.segmentSize().bytes()), LogSpan.Order.OLDEST_FIRST, wrote)
+                    .map(ReplayedLog.Found::segment)
+                    .concatWithValues(log.segmentAt(last))
+                    .transform(inTurn(segment -> log.records(segment, this), 1)));
+            log.requireAllRead();
+        }
+
+        @Override
+        public void accept(WalRecord record) {
+            if (record.start().lsn().equals(last)) {
+                commit = EndRecord.commit(record).orElse(null);
+            }
+            if (RowChange.Kind.of(record.resourceManager().number(), record.operation()) == null
+                    || record.start().lsn().isAfter(last)) {
+                return;
+            }
+            if (trail != null) {
+                trail.noteChange(record);
+            }
+            if (xids.contains(record.xid())) {
+                record.blocks().forEach(block -> files.add(block.relation()));
                 if (trail != null) {
                     trail.add(record);
                 }
             }
-        };
-        long oldest = Collections.min(xids, (one, other) -> (int) (one - other));
-        boolean isComplete = beganAfterBackup(plan, oldest);
-        if (trail != null && !isComplete) {
-            Deque<WalSegmentName> earlier = new ArrayDeque<>();
-            isComplete = addSegmentsBefore(log, redo, oldest, earlier) && period != null;
-            earlier.forEach(segment -> awaitDone(log.records(segment, reading)));
         }
-        if (period != null && !isComplete) {
-            throw new RefusedForSafety(
-                    "transaction " + oldest + " of the period may have begun before the WAL that the archive has",
-                    "begin the period later, and undo that transaction alone: --xid " + oldest);
-        }
-        Lsn last = commit.alignedDown(log.segmentSize().bytes());
-        LogQuestion wrote = facts -> facts.xids() != null
-                && facts.xids().least() <= greatest
-                && facts.xids().greatest() >= least;
-        awaitDone(log.search(redo, last, LogSpan.Order.OLDEST_FIRST, wrote)
-                .map(ReplayedLog.Found::segment)
-                .concatWithValues(log.segmentAt(commit))
-                .transform(inTurn(segment -> log.records(segment, reading), 1)));
-        log.requireAllRead();
-        return new LoggedTransaction(xid, commit, xids, pages, dropped, isComplete, period);
     }
 
-    /** Adds the segments before the backup's first one. Returns whether it has come to one with only older transactions, and not to one that cannot be read. */
-    private static boolean addSegmentsBefore(ReplayedLog log, Lsn redo, long xid, Deque<WalSegmentName> segments) {
+    /** Returns the segments before the backup's first one, back to one that cannot be read or has only older transactions. The transaction may have still earlier records. */
+    private static Deque<WalSegmentName> segmentsBefore(ReplayedLog log, Lsn redo, long xid) {
+        Deque<WalSegmentName> segments = new ArrayDeque<>();
         int bytes = log.segmentSize().bytes();
         for (Lsn end = redo.alignedDown(bytes); end.isAfter(new Lsn(bytes)); end = end.plus(-bytes)) {
             WalSegmentName segment = log.segmentAt(end.plus(-bytes));
@@ -219,16 +241,16 @@ public record LoggedTransaction(
                 }));
             } catch (RuntimeException unread) {
                 if (Unreadable.isDamagedOrMissing(unread) || Unreadable.isDamagedOrWithoutKey(unread)) {
-                    return false;
+                    break;
                 }
                 throw unread;
             }
             if (areOlder.equals(Set.of(true))) {
-                return true;
+                break;
             }
             segments.addFirst(segment);
         }
-        return true;
+        return segments;
     }
 
     /** The checkpoint with which the backup begins has the next ID that was free then. */
@@ -256,7 +278,7 @@ public record LoggedTransaction(
 
     /** Returns the database in which it has changed rows; empty if the WAL does not show one. */
     public Optional<Long> database() {
-        return pages.keySet().stream()
+        return files.stream()
                 .map(RelFileLocator::database)
                 .filter(database -> database != SHARED)
                 .findFirst();
@@ -268,25 +290,34 @@ public record LoggedTransaction(
             throw new WholeDatabaseNeeded("transaction " + xid
                     + " may have begun before the backup, so its tables are not known; --table NAME names them");
         }
-        return search.besidesFiles(pages.keySet());
+        return search.besidesFiles(withDropped());
     }
 
-    /** Returns a query for the relation of each file, with the columns oid, first and last. */
-    static String relationsOf(Map<RelFileLocator, Pages> files) {
-        return "SELECT pg_filenode_relation(space::oid, file::oid)::oid AS oid, first, last FROM (VALUES (0::int8, 0::int8, 0::int8, 0::int8)"
-                + files.entrySet().stream()
-                        .map(file -> ", (" + file.getKey().tablespace() + ", "
-                                + file.getKey().relation() + ", "
-                                + file.getValue().first() + ", "
-                                + file.getValue().last() + ")")
+    private Set<RelFileLocator> withDropped() {
+        Set<RelFileLocator> all = new HashSet<>(files);
+        all.addAll(dropped);
+        return all;
+    }
+
+    /** Returns a query for the OIDs of the relations in which it has changed rows, or to which it has given another file. It needs the later state. */
+    String changedRelations() {
+        return relationsOf(files) + " UNION SELECT oid FROM pg_class WHERE relkind = 'r' AND xmin::text::int8 <@ "
+                + xidRanges();
+    }
+
+    private static String relationsOf(Set<RelFileLocator> files) {
+        return "SELECT pg_filenode_relation(space::oid, file::oid)::oid AS oid FROM (VALUES (0::int8, 0::int8)"
+                + files.stream()
+                        .map(file -> ", (" + file.tablespace() + ", " + file.relation() + ")")
                         .collect(Collectors.joining())
-                + ") files (space, file, first, last) WHERE file <> 0";
+                + ") files (space, file) WHERE file <> 0";
     }
 
     /** Returns the IDs as a constant of SQL. Those of subtransactions mostly follow each other. */
-    String xidRanges() {
+    private String xidRanges() {
         StringJoiner ranges = new StringJoiner(",", "'{", "}'::int8multirange");
-        long[] sorted = xids.stream().mapToLong(Long::longValue).sorted().toArray();
+        long[] sorted =
+                xids.keySet().stream().mapToLong(Long::longValue).sorted().toArray();
         int first = 0;
         for (int i = 0; i < sorted.length; i++) {
             if (i + 1 == sorted.length || sorted[i + 1] != sorted[i] + 1) {
@@ -304,13 +335,11 @@ public record LoggedTransaction(
      * @param but tables that the caller knows of, with their schemas and quoted
      */
     public List<String> tables(ScratchServer server, String database, List<String> but) {
-        Map<RelFileLocator, Pages> files = new HashMap<>(pages);
-        dropped.forEach(file -> files.put(file, Pages.ALL));
-        String query =
-                "SELECT DISTINCT c.oid::regclass::text FROM (" + relationsOf(files) + ") f JOIN pg_class c USING (oid)"
-                        + " WHERE relkind = 'r' AND relpersistence <> 't' AND c.oid >= 16384 AND c.oid <> ALL (ARRAY["
-                        + but.stream().map(SqlText::literal).collect(Collectors.joining(", "))
-                        + "]::regclass[]) ORDER BY 1";
+        String query = "SELECT DISTINCT c.oid::regclass::text FROM (" + relationsOf(withDropped())
+                + ") f JOIN pg_class c USING (oid)"
+                + " WHERE relkind = 'r' AND relpersistence <> 't' AND c.oid >= 16384 AND c.oid <> ALL (ARRAY["
+                + but.stream().map(SqlText::literal).collect(Collectors.joining(", "))
+                + "]::regclass[]) ORDER BY 1";
         return server.in(database, session -> awaitList(session.rows(query).map(row -> value(row, 0))));
     }
 }

@@ -59,9 +59,18 @@ final class LostObjects implements AutoCloseable {
         note(object, catalog.oid() == PAGES ? WRITTEN : side == UndoScript.Side.OLD ? REMOVED : CREATED);
     }
 
-    /** Takes an old value of a column with OIDs. */
-    void addReferences(String field) {
-        NUMBER.matcher(field).results().forEach(oid -> note(Long.parseLong(oid.group()), REFERRED_TO));
+    /** Takes an old version. The objects to which it refers in a column that is set back must be there. */
+    void addReferences(RowPairs.Chosen old) {
+        List<String> changed = old.changed();
+        int position = 0;
+        for (UndoTable.Column column : old.table().attributes()) {
+            if (column.refersToObjects() && (changed == null || changed.contains(column.name()))) {
+                NUMBER.matcher(RowText.fields(old.line()).get(position))
+                        .results()
+                        .forEach(oid -> note(Long.parseLong(oid.group()), REFERRED_TO));
+            }
+            position++;
+        }
     }
 
     private void note(long object, long fact) {

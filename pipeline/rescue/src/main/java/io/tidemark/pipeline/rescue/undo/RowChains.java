@@ -6,10 +6,10 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Notes for each row of a period who has changed it: undone transactions, those that stay, or both. The two scratch servers are far apart then, so only
- * the WAL says which rows to read from them. A place is as in {@link RowTrail}. Blocks.
+ * Notes for each row of a period who has changed it: undone transactions, those that stay, or both. That explains
+ * the differences between the two states. A place is as in {@link RowTrail}. Blocks.
  */
-final class RowChains implements AutoCloseable {
+final class RowChains {
     // The marks of a version, which it passes on to the next one.
     private static final long UNDONE = 1;
     private static final long STAYING = 2;
@@ -19,12 +19,11 @@ final class RowChains implements AutoCloseable {
     private static final long LEFT = 8;
 
     private final Set<Long> staying;
-    private final Path directory;
     private final NumberMap ofVersion;
     private final NumberMap ofOrigin;
 
-    /** By file, the places that the undone rows had before the period. */
-    private final Map<Long, NumberFile> oldPlaces = new HashMap<>();
+    /** By file, how many of the undone rows were there before the period. */
+    private final Map<Long, Long> oldRows = new HashMap<>();
 
     /** By file, how many of the undone rows are there after the period. */
     private final Map<Long, Long> remaining = new HashMap<>();
@@ -34,7 +33,6 @@ final class RowChains implements AutoCloseable {
     /** @param directory for files that have no values of rows */
     RowChains(Set<Long> staying, long steps, Path directory) {
         this.staying = staying;
-        this.directory = directory;
         this.ofVersion = new NumberMap(directory.resolve("marks"), steps);
         this.ofOrigin = new NumberMap(directory.resolve("marks.old"), steps);
     }
@@ -57,7 +55,7 @@ final class RowChains implements AutoCloseable {
         if ((before & UNDONE) != 0) {
             remaining.merge(RowTrail.fileOf(from), -1L, Long::sum);
         } else if (own == UNDONE && origin > 0) {
-            oldPlaces(RowTrail.fileOf(origin)).add(origin);
+            oldRows.merge(RowTrail.fileOf(origin), 1L, Long::sum);
         }
         if (origin > 0) {
             ofOrigin.put(origin, before | own);
@@ -81,8 +79,8 @@ final class RowChains implements AutoCloseable {
         return lost;
     }
 
-    NumberFile oldPlaces(long file) {
-        return oldPlaces.computeIfAbsent(file, any -> new NumberFile(directory.resolve(file + ".old")));
+    long oldRows(long file) {
+        return oldRows.getOrDefault(file, 0L);
     }
 
     long remaining(long file) {
@@ -94,13 +92,18 @@ final class RowChains implements AutoCloseable {
         return (ofVersion.get(place) & UNDONE) != 0;
     }
 
+    /** Returns whether one of the transactions has written a version at this place, and none has removed it. */
+    boolean isWritten(long place) {
+        return (ofVersion.get(place) & ~LEFT) != 0;
+    }
+
+    /** Returns whether an undone transaction has changed the row that had this place before the period. */
+    boolean wasUndone(long place) {
+        return (ofOrigin.get(place) & UNDONE) != 0;
+    }
+
     /** Returns whether a transaction that stays has changed a row too. */
     boolean isShared(UndoScript.Side side, long place) {
         return ((side == UndoScript.Side.OLD ? ofOrigin : ofVersion).get(place) & STAYING) != 0;
-    }
-
-    @Override
-    public void close() {
-        oldPlaces.values().forEach(NumberFile::close);
     }
 }

@@ -1,24 +1,25 @@
 package io.tidemark.pipeline.rescue.undo;
 
-import static java.util.Objects.requireNonNull;
-
 import io.tidemark.crypto.postgres.ForkNumber;
 import io.tidemark.crypto.postgres.RelFileLocator;
 import io.tidemark.pipeline.postgres.wal.BlockReference;
 import io.tidemark.pipeline.postgres.wal.RmgrId;
 import io.tidemark.pipeline.postgres.wal.RowChange;
 import io.tidemark.pipeline.postgres.wal.WalRecord;
+import io.tidemark.pipeline.postgres.wal.heap.UpdatedColumns;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BiConsumer;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +42,7 @@ public final class RowTrail implements AutoCloseable {
     private static final long TAKEN_BACK = -4;
 
     /** Stands there for a delete. */
-    private static final long DELETED = -5;
+    static final long DELETED = -5;
 
     private static final int LINE_BITS = 12;
     private static final int FILE_SHIFT = Integer.SIZE + LINE_BITS;
@@ -53,20 +54,39 @@ public final class RowTrail implements AutoCloseable {
 
     private final Path directory;
     private final Map<RelFileLocator, Integer> files = new HashMap<>();
+    private final List<RelFileLocator> byNumber = new ArrayList<>();
 
     /** Three numbers for each step: from where, to where, and by which transaction. */
-    private final NumberFile steps;
+    private final NumberFile numbers;
+
+    /** By file, the {@linkplain PageRange ranges} in which any transaction has changed rows. */
+    private final Map<RelFileLocator, BitSet> changed = new HashMap<>();
 
     private boolean followsDeletes;
+
+    /**
+     * One change of a row.
+     *
+     * @param from {@link #INSERTED} for a new row
+     * @param to {@link #DELETED} if the row is gone
+     * @param xid may be that of a subtransaction
+     */
+    record Step(long from, long to, long xid) {}
+
+    /** Takes the steps in the order of the WAL. */
+    interface Steps {
+        /** The two tables differ if the row has moved to another partition. */
+        void take(UndoTable from, UndoTable to, Step step);
+    }
 
     /** @param directory for files that have no values of rows */
     public RowTrail(Path directory) {
         this.directory = directory;
-        this.steps = new NumberFile(directory.resolve("steps"));
+        this.numbers = new NumberFile(directory.resolve("steps"));
     }
 
-    /** Deletes are needed only if the scratch servers do not show them. */
-    void followDeletes() {
+    /** The script of one transaction needs no deletes, because the two states show them. */
+    public void followDeletes() {
         followsDeletes = true;
     }
 
@@ -77,7 +97,27 @@ public final class RowTrail implements AutoCloseable {
 
     /** Returns a place as a {@code ctid}. */
     static String ctid(long place) {
-        return "(" + (place >> LINE_BITS & 0xFFFF_FFFFL) + "," + (place & (1 << LINE_BITS) - 1) + ")";
+        return "(" + pageNumberOf(place) + "," + (place & (1 << LINE_BITS) - 1) + ")";
+    }
+
+    private static long pageNumberOf(long place) {
+        return place >> LINE_BITS & 0xFFFF_FFFFL;
+    }
+
+    UpdatedColumns.Page pageOf(long place) {
+        return new UpdatedColumns.Page(byNumber.get((int) fileOf(place) - 1), pageNumberOf(place));
+    }
+
+    /** Takes a record of any transaction that changes rows. */
+    void noteChange(WalRecord record) {
+        record.blocks()
+                .forEach(block -> changed.computeIfAbsent(block.relation(), first -> new BitSet())
+                        .set(PageRange.numberOf(block.block())));
+    }
+
+    /** Returns a test by its number whether the WAL that was read changes rows in a range. */
+    IntPredicate changedRanges(RelFileLocator file) {
+        return changed.getOrDefault(file, new BitSet())::get;
     }
 
     long place(RelFileLocator file, long page, int line) {
@@ -85,7 +125,10 @@ public final class RowTrail implements AutoCloseable {
     }
 
     long number(RelFileLocator file) {
-        return files.computeIfAbsent(file, any -> files.size() + 1);
+        return files.computeIfAbsent(file, any -> {
+            byNumber.add(file);
+            return byNumber.size();
+        });
     }
 
     private long place(BlockReference block, int line) {
@@ -122,14 +165,14 @@ public final class RowTrail implements AutoCloseable {
     }
 
     private void step(WalRecord record, long from, long to) {
-        steps.add(from);
-        steps.add(to);
-        steps.add(record.xid());
+        numbers.add(from);
+        numbers.add(to);
+        numbers.add(record.xid());
     }
 
     /** Returns a number that is not below that of the versions that the transaction has written. */
     long versions() {
-        return steps.size() / 3;
+        return numbers.size() / 3;
     }
 
     /**
@@ -137,11 +180,11 @@ public final class RowTrail implements AutoCloseable {
      * #UNKNOWN}.
      *
      * @param chains is told each step; null for one transaction
-     * @param moves is told from which partition to which each row has moved
+     * @param steps is told them too, with the two halves of a move between partitions as one
      */
-    NumberMap origins(List<UndoTable> tables, @Nullable RowChains chains, BiConsumer<UndoTable, UndoTable> moves) {
+    NumberMap origins(Map<RelFileLocator, UndoTable> tables, @Nullable RowChains chains, Steps steps) {
         Map<Long, UndoTable> byFile = new HashMap<>();
-        tables.stream().filter(UndoTable::isOfUser).forEach(table -> byFile.put(number(table.file()), table));
+        tables.forEach((file, table) -> byFile.put(number(file), table));
         Set<Long> doubtful = withDoubtfulMoves(byFile);
         NumberMap origins = new NumberMap(directory.resolve("origins"), versions());
         // The insert of a move is its transaction's next one in the same partitioned table.
@@ -154,16 +197,20 @@ public final class RowTrail implements AutoCloseable {
             if (to == TAKEN_BACK) {
                 origins.put(from, from);
             } else if (to == MOVED) {
-                moving.computeIfAbsent(tree, any -> new ArrayDeque<>()).push(new Move(table, origin, marks));
+                moving.computeIfAbsent(tree, any -> new ArrayDeque<>()).push(new Move(table, from, origin, marks));
             } else if (to == DELETED) {
-                requireNonNull(chains).deleted(marks);
+                if (chains != null) {
+                    chains.deleted(marks);
+                }
+                steps.take(table, table, new Step(from, to, xid));
             } else {
                 Move move = from == INSERTED && moving.containsKey(tree)
                         ? moving.get(tree).poll()
                         : null;
-                if (move != null) {
-                    moves.accept(move.from(), table);
-                }
+                steps.take(
+                        move == null ? table : move.from(),
+                        table,
+                        new Step(move == null ? from : move.place(), to, xid));
                 origins.put(
                         to,
                         from == INSERTED && doubtful.contains(table.tree().root())
@@ -177,7 +224,7 @@ public final class RowTrail implements AutoCloseable {
         return origins;
     }
 
-    private record Move(UndoTable from, long origin, long marks) {}
+    private record Move(UndoTable from, long place, long origin, long marks) {}
 
     /** Returns the partitioned tables in which a trigger may have come between the delete and the insert of a move. */
     private Set<Long> withDoubtfulMoves(Map<Long, UndoTable> byFile) {
@@ -195,16 +242,16 @@ public final class RowTrail implements AutoCloseable {
         return doubtful;
     }
 
-    private interface Step {
+    private interface InFile {
         void take(UndoTable table, long from, long to, long xid);
     }
 
-    private void each(Map<Long, UndoTable> byFile, Step action) {
-        var unused = steps.read(numbers -> {
-            while (numbers.hasNext()) {
-                long from = numbers.nextLong();
-                long to = numbers.nextLong();
-                long xid = numbers.nextLong();
+    private void each(Map<Long, UndoTable> byFile, InFile action) {
+        var unused = numbers.read(next -> {
+            while (next.hasNext()) {
+                long from = next.nextLong();
+                long to = next.nextLong();
+                long xid = next.nextLong();
                 UndoTable table = byFile.get(fileOf(from == INSERTED ? to : from));
                 if (table != null) {
                     action.take(table, from, to, xid);
@@ -216,6 +263,6 @@ public final class RowTrail implements AutoCloseable {
 
     @Override
     public void close() {
-        steps.close();
+        numbers.close();
     }
 }

@@ -1,24 +1,18 @@
 package io.tidemark.pipeline.rescue.undo;
 
-import static io.tidemark.pipeline.base.control.Await.awaitDone;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
-import io.tidemark.pipeline.base.failure.UsageError;
-import io.tidemark.pipeline.postgres.PostgresConnection;
-import io.tidemark.pipeline.postgres.SqlText;
 import io.tidemark.pipeline.postgres.wal.encoding.ServerEncoding;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
-import io.tidemark.pipeline.rescue.scratch.EnumLabels;
 import io.tidemark.pipeline.rescue.scratch.ExportOutput;
+import io.tidemark.pipeline.rescue.scratch.RowCondition;
 import io.tidemark.pipeline.rescue.scratch.RowSecurity;
 import io.tidemark.pipeline.rescue.scratch.ScratchPlace;
 import io.tidemark.pipeline.rescue.scratch.ScratchServer;
 import io.tidemark.pipeline.rescue.scratch.ScriptFrame;
-import io.tidemark.pipeline.rescue.scratch.StoredNames;
-import io.tidemark.pipeline.rescue.scratch.TableReader;
-import io.tidemark.pipeline.rescue.undo.LoggedTransaction.Pages;
+import io.tidemark.pipeline.rescue.scratch.SourceSequence;
 import io.tidemark.pipeline.search.names.WantedName;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -28,46 +22,44 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.UUID;
-import java.util.function.Consumer;
-import java.util.stream.Collectors;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Makes the script that reverses one transaction, or those of a period. It reads a scratch server just after the last commit, and then one just before the first. They
- * need not run at the same time. One use. Blocks.
- */
-public final class Undo implements AutoCloseable {
-    private final LoggedTransaction transaction;
-    private final RowTrail trail;
+/** Makes the script that reverses one transaction, or those of a period. One use. Blocks. */
+public final class Undo implements TwoStates<Undo.Written> {
+    private final Subject subject;
+    private final Script script;
     private final SystemIdentifier system;
-    private final Request request;
     private final ScratchPlace place;
     private final SecureRandom random;
-    private final List<RowVersions> versions = new ArrayList<>();
-    private final LostObjects objects;
-    private List<UndoTable> otherTables = List.of();
-    private @Nullable UnseenChanges unseen;
-    private @Nullable RowPairs pairs;
-    private @Nullable UndoScript script;
-    private ExportOutput.@Nullable Draft draft;
-    private @Nullable RowChains chains;
-    private EnumLabels labels = new EnumLabels(List.of());
-    private Set<String> columns = Set.of();
-    private String database = "";
+
+    /** The tables that have rows in the script, by their numbers there. */
+    private final Map<Integer, UndoTable> numbered = new TreeMap<>();
+
+    private @Nullable RowDifference difference;
 
     /**
+     * The rows that the user has chosen.
+     *
      * @param tables only these are covered, with their partitions; empty for all
-     * @param columns only these are set back, in updated rows; empty for whole rows
+     * @param condition a row counts if it meets this in one of the two states; null for all rows
      */
-    public record Request(
-            List<WantedName> tables, List<String> columns, ScriptFrame.Conflicts conflicts, ExportOutput output) {
+    public record Request(List<WantedName> tables, @Nullable RowCondition condition, UndoneColumns columns) {
         public Request {
             tables = List.copyOf(tables);
-            columns = List.copyOf(columns);
+        }
+
+        /** Returns whether some changed rows of the tables may stay as they are. */
+        public boolean isPartial() {
+            return condition != null || !columns.areWholeRows();
         }
     }
+
+    /** What is undone, with all that the WAL says about it. */
+    public record Subject(Request request, LoggedTransaction transaction, RowTrail trail, KnownDdl ddl) {}
+
+    /** Where the script goes, and what it does by default about conflicts. */
+    public record Script(ScriptFrame.Conflicts conflicts, ExportOutput output) {}
 
     /**
      * What the transaction has done to one table. A row that has moved to another partition counts there, as updated.
@@ -90,7 +82,7 @@ public final class Undo implements AutoCloseable {
 
     /**
      * @param file null for standard output
-     * @param xid for a period, that of the first transaction
+     * @param xid for a period, that of the first undone transaction
      * @param commit for a period, that of the last one
      * @param isEncrypted whether the script also sets {@code temp_file_limit}
      * @param otherTables those that the transaction has changed too, and that the request leaves out
@@ -109,279 +101,143 @@ public final class Undo implements AutoCloseable {
             List<String> forcedRowSecurity) {}
 
     /** @param place lives as long as this object */
-    public Undo(
-            LoggedTransaction transaction,
-            RowTrail trail,
-            SystemIdentifier system,
-            Request request,
-            ScratchPlace place,
-            SecureRandom random) {
-        this.transaction = transaction;
-        this.trail = trail;
+    public Undo(Subject subject, Script script, SystemIdentifier system, ScratchPlace place, SecureRandom random) {
+        this.subject = subject;
+        this.script = script;
         this.system = system;
-        this.request = request;
         this.place = place;
         this.random = random;
-        this.objects = new LostObjects(place.root());
     }
 
-    static RefusedForSafety refused(String why) {
+    /** Returns the error for a transaction that no script can reverse. */
+    public static RefusedForSafety refused(String why) {
         return new RefusedForSafety(
                 "the transaction cannot be undone for certain: " + ServerEncoding.shown(why),
                 "--table NAME limits the script to other tables. Without --undo, extract writes a whole table as it was before the transaction");
     }
 
-    /** Reads the server that has replayed the commit, and nothing after it. */
-    public void readAfter(ScratchServer server) {
-        database = database(server);
-        List<String> named = request.tables().stream()
-                .flatMap(name -> server.storedTables(database, name).stream())
-                .toList();
-        UnseenChanges changes = server.in(database, session -> new UnseenChanges(session, database, named));
-        unseen = changes;
-        List<UndoTable> tables = server.in(database, session -> {
-            List<UndoTable> found =
-                    tables(session, named).stream().filter(changes::isHeap).toList();
-            server.requireFilesOf(session, oids(found));
-            labels = EnumLabels.of(session, oids(found));
-            columns = columns(session, found);
-            return found;
-        });
-        UndoScript.Target target = new UndoScript.Target(
-                system, server.in(database, PostgresConnection::encoding), isEncrypted(tables), labels);
+    @Override
+    public void readAfter(ScratchServer after) {
+        LoggedTransaction.Period period = subject.transaction().period();
         try {
-            LoggedTransaction.Period period = transaction.period();
-            chains = period == null ? null : new RowChains(period.staying(), trail.versions(), place.root());
-            NumberMap origins = origins(server, tables);
-            draft = request.output().draft(place);
-            UndoScript opened = new UndoScript(draft.out(), transaction.words(), request, target, random);
-            script = opened;
-            pairs = new RowPairs(opened, objects, transaction, trail, origins, chains, columns, place.root());
-            tables.forEach(table ->
-                    versions.add(new RowVersions(table, transaction, trail, chains, opened, this::take, place.root())));
-            read(server, session -> versions.forEach(table -> table.readAfter(session)));
-        } catch (IOException | UncheckedIOException e) {
-            throw request.output().notWritten(e);
+            difference = new RowDifference(
+                    after,
+                    subject,
+                    period == null ? Set.of() : period.staying(),
+                    (from, to, step) -> {},
+                    place.root(),
+                    random);
+            difference.readAfter(after);
+        } catch (UncheckedIOException e) {
+            throw script.output().notWritten(e);
         }
     }
 
-    private Set<String> columns(PostgresConnection session, List<UndoTable> tables) {
-        Set<String> found = new TreeSet<>();
-        for (String typed : request.columns()) {
-            found.add(StoredNames.quotedSpellings(session, typed).stream()
-                    .filter(name -> tables.stream()
-                            .anyMatch(
-                                    table -> table.isOfUser() && table.columns().contains(name)))
-                    .findFirst()
-                    .orElseThrow(
-                            () -> new UsageError("--column: none of the tables to undo has a column '" + typed + "'")));
-        }
-        return found;
-    }
-
-    /** Follows the rows, also in the tables that the script leaves out. Fails if a row has moved between the two kinds. */
-    private NumberMap origins(ScratchServer server, List<UndoTable> covered) {
-        Set<Long> oids = covered.stream().map(UndoTable::oid).collect(Collectors.toSet());
-        List<UndoTable> logged = server.in(
-                database, session -> UndoTable.read(session, LoggedTransaction.relationsOf(transaction.pages())));
-        otherTables = logged.stream()
-                .filter(table -> table.isOfUser() && !oids.contains(table.oid()))
-                .toList();
-        return trail.origins(logged, chains, (from, to) -> {
-            if (oids.contains(from.oid()) != oids.contains(to.oid())) {
-                throw new RefusedForSafety(
-                        ServerEncoding.shown("the transaction has moved rows between " + from.name() + " and "
-                                + to.name() + ", and a script for only one of them would lose or double these rows"),
-                        "give --table the name of the partitioned table");
-            }
-        });
-    }
-
-    private void take(UndoTable table, UndoScript.Side side, long at, UUID identity, String line) {
-        if (table.isOfLargeObjects()) {
-            objects.add(table, side, Long.parseLong(line));
-        } else if (table.isOfUser() && side == UndoScript.Side.NEW) {
-            requireNonNull(pairs).addNew(table, at, identity, line);
-        } else if (table.isOfUser()) {
-            requireNonNull(pairs).addOld(table, at, identity, line);
-        }
-    }
-
-    /** Reads the server that has stopped before the commit, and publishes the script. */
-    public Written readBefore(ScratchServer server) {
-        UndoScript opened = requireNonNull(script);
-        RowPairs paired = requireNonNull(pairs);
-        try {
-            List<FollowedKeys.Cascade> cascades = server.in(database, session -> {
-                server.requireFilesOf(
-                        session, oids(versions.stream().map(RowVersions::table).toList()));
-                requireSameDefinitions(session);
-                // The undone work itself may have renamed a label.
-                awaitDone(session.query("BEGIN READ WRITE; " + labels.rename() + "COMMIT"));
-                return FollowedKeys.from(session, otherTables);
+    /** Publishes the script once it is proved. */
+    @Override
+    public Written readBefore(ScratchServer before) {
+        RowDifference rows = requireNonNull(difference);
+        ChosenTables tables = rows.tables();
+        Map<Long, UndoTable> earlier = rows.earlierTables(before);
+        List<UndoTable> truncated =
+                earlier.values().stream().filter(subject.ddl()::truncates).toList();
+        // TRUNCATE … RESTART IDENTITY has set them back behind the rows that return.
+        List<SourceSequence> sequences =
+                before.in(tables.database(), session -> SourceSequence.of(session, UndoTable.oids(truncated)));
+        OldOrphans orphans = before.in(
+                tables.database(), session -> new OldOrphans(before, session, UndoTable.oids(tables.covered())));
+        boolean isEncrypted = tables.covered().stream().anyMatch(UndoTable::isEncrypted);
+        try (ExportOutput.Draft draft = script.output().draft(place)) {
+            UndoScript out = new UndoScript(
+                    draft.out(),
+                    subject,
+                    script.conflicts(),
+                    new UndoScript.Target(system, rows.encoding(), isEncrypted, rows.labels(), sequences));
+            rows.readBefore(before, earlier, chosen -> write(chosen, rows, out), reader -> {
+                rows.objects().write(reader, out);
+                orphans.write(reader, out);
             });
-            OldOrphans orphans = server.in(
-                    database,
-                    session -> new OldOrphans(
-                            server,
-                            session,
-                            oids(versions.stream().map(RowVersions::table).toList())));
-            read(server, session -> {
-                versions.forEach(table -> table.readBefore(session));
-                objects.write(session, opened);
-                orphans.write(session, opened);
-            });
-            List<RowVersions> changed = versions.stream()
-                    .filter(one -> one.hasChanged() && !one.table().isOfLargeObjects())
-                    .toList();
-            requireNonNull(unseen)
-                    .requireNoStorageAmong(
-                            changed.stream().map(RowVersions::table).toList());
-            requireOnlyRows(changed);
-            changed.forEach(RowVersions::requireDistinct);
-            List<Table> counted = paired.counted();
-            if (counted.isEmpty() && !columns.isEmpty()) {
-                throw new RefusedForSafety(
-                        transaction.words() + " has updated none of these columns: there is nothing to undo");
-            }
-            FollowedKeys.requireParents(cascades, counted);
-            List<String> secured =
-                    server.in(database, session -> RowSecurity.forcedWithRelated(session, oids(paired.tables())));
-            opened.finish(
-                    paired.tables(),
-                    paired.unpaired(),
-                    columns,
-                    chains == null || !columns.isEmpty() ? 0 : chains.lost());
+            List<Table> counted = requireReversible(before, rows);
+            List<String> secured = before.in(
+                    tables.database(),
+                    session -> RowSecurity.forcedWithRelated(session, UndoTable.oids(List.copyOf(numbered.values()))));
+            RowChains chains = rows.chains();
+            out.finish(
+                    numbered,
+                    rows.pairs().unpaired(),
+                    rows.columns(),
+                    chains == null || subject.request().isPartial() ? 0 : chains.lost());
             return new Written(
-                    request.output().path(),
-                    database,
-                    transaction.xid(),
-                    transaction.commit(),
+                    script.output().path(),
+                    tables.database(),
+                    subject.transaction().xid(),
+                    subject.transaction().commit(),
                     counted,
-                    requireNonNull(draft).publish(),
-                    isEncrypted(versions.stream().map(RowVersions::table).toList()),
-                    objects.counted(),
-                    otherTables.stream()
-                            .map(table -> ServerEncoding.shown(table.name()))
-                            .toList(),
+                    draft.publish(),
+                    isEncrypted,
+                    rows.objects().counted(),
+                    tables.others().stream().map(UndoTable::shown).toList(),
                     secured);
         } catch (IOException | UncheckedIOException e) {
-            throw request.output().notWritten(e);
+            throw script.output().notWritten(e);
         }
     }
 
-    private static List<String> oids(List<UndoTable> tables) {
-        return tables.stream().map(table -> Long.toString(table.oid())).toList();
-    }
-
-    private static boolean isEncrypted(List<UndoTable> tables) {
-        return tables.stream().anyMatch(UndoTable::isEncrypted);
-    }
-
-    private void read(ScratchServer server, Consumer<PostgresConnection> steps) {
-        Consumer<PostgresConnection> check =
-                requireNonNull(unseen).check(server, transaction.isComplete() ? otherTables : null);
-        TableReader.read(server, database, session -> {
-            check.accept(session);
-            awaitDone(session.query(ScriptFrame.SETTINGS));
-            steps.accept(session);
-        });
-    }
-
-    private String database(ScratchServer server) {
-        Map<Long, String> all = server.databasesByOid();
-        Long oid = transaction.database().orElse(null);
-        if (oid != null && all.containsKey(oid)) {
-            return all.get(oid);
+    private void write(RowPairs.Chosen chosen, RowDifference rows, UndoScript out) {
+        numbered.put(chosen.number(), chosen.table());
+        RowChains chains = rows.chains();
+        if (chains != null && chains.isShared(chosen.side(), chosen.place())) {
+            out.shared(chosen.pair());
         }
-        if (oid != null) {
-            throw new UsageError(
-                    "transaction " + transaction.xid() + " ran in another database, with OID " + oid,
-                    "leave --database out");
-        }
-        List<String> named = server.wantedDatabases();
-        if (transaction.isComplete()) {
-            throw new RefusedForSafety(
-                    "transaction " + transaction.xid() + " has changed no rows of a database that the WAL records");
-        }
-        if (named.size() != 1) {
-            throw new UsageError(
-                    "transaction " + transaction.xid() + " began before the backup, so its database is not known",
-                    "name it: --database NAME");
-        }
-        return named.get(0);
-    }
-
-    /** A table that the user has named is looked at in any case, to see whether it was truncated or altered. */
-    private List<UndoTable> tables(PostgresConnection session, List<String> named) {
-        String logged = transaction.isComplete()
-                ? LoggedTransaction.relationsOf(transaction.pages())
-                : "SELECT oid, " + Pages.ALL.first() + " AS first, " + Pages.ALL.last() + " AS last FROM pg_class";
-        String relations = request.tables().isEmpty()
-                ? logged
-                : "SELECT oid, coalesce(first, 0) AS first, coalesce(last, 0) AS last FROM (SELECT DISTINCT unnest(ARRAY["
-                        + named.stream().map(SqlText::literal).collect(Collectors.joining(", "))
-                        + (transaction.period() == null ? ", 'pg_largeobject', 'pg_largeobject_metadata'" : "")
-                        + "]::regclass[])::oid AS oid) named LEFT JOIN ("
-                        + logged + ") logged USING (oid)";
-        return UndoTable.read(session, relations).stream()
-                .map(table -> table.isOfUser() ? table.withKey(session) : table)
-                .toList();
-    }
-
-    private void requireSameDefinitions(PostgresConnection session) {
-        String relations = versions.stream()
-                .map(one -> Long.toString(one.table().oid()))
-                .collect(Collectors.joining(",", "SELECT unnest('{", "}'::oid[]) AS oid, 0 AS first, 0 AS last"));
-        Map<Long, UndoTable> before =
-                UndoTable.read(session, relations).stream().collect(Collectors.toMap(UndoTable::oid, table -> table));
-        for (RowVersions one : versions) {
-            UndoTable was = before.get(one.table().oid());
-            // Other work may have added a partition within a period.
-            if (was == null ? transaction.period() == null : !was.hasSameDefinition(one.table())) {
-                throw refused(
-                        transaction.period() == null
-                                ? "it has created, altered or truncated "
-                                        + one.table().name()
-                                : one.table().name() + " was altered, rewritten or truncated within the period");
-            }
+        out.row(chosen);
+        if (chosen.side() == UndoScript.Side.OLD) {
+            rows.objects().addReferences(chosen);
         }
     }
 
-    private void requireOnlyRows(List<RowVersions> changed) {
-        Map<Boolean, List<String>> names = changed.stream()
-                .map(RowVersions::table)
-                .collect(Collectors.partitioningBy(
-                        UndoTable::isOfUser, Collectors.mapping(UndoTable::name, Collectors.toList())));
-        List<String> ofUser = names.getOrDefault(true, List.of());
-        List<String> others = names.getOrDefault(false, List.of());
-        String rest = ofUser.isEmpty() ? "" : "; its other rows are in " + String.join(", ", ofUser);
-        if (!others.isEmpty()) {
-            throw refused("it has also run DDL, which shows in " + String.join(", ", others) + rest);
-        }
-        List<Long> overwritten = objects.counted().firstChanged();
+    /** Returns what the script sets back. */
+    private List<Table> requireReversible(ScratchServer before, RowDifference rows) {
+        Request request = subject.request();
+        List<RowVersions> changed = rows.requireOnlyRows();
+        List<Long> overwritten = rows.objects().counted().firstChanged();
         if (!overwritten.isEmpty() && request.tables().isEmpty()) {
-            throw refused("it has changed large objects in place, such as " + overwritten.get(0) + rest);
+            throw refused("it has changed large objects in place, such as " + overwritten.get(0)
+                    + RowDifference.whereTheRowsAre(changed));
         }
-        if (ofUser.isEmpty()) {
-            throw new RefusedForSafety(transaction.words() + " has changed no rows"
+        if (changed.isEmpty()) {
+            throw new RefusedForSafety(subject.transaction().words() + " has changed no rows"
                     + (request.tables().isEmpty() ? "" : " of these tables") + ": there is nothing to undo");
         }
+        changed.forEach(RowVersions::requireDistinct);
+        if (request.isPartial() && !rows.pairs().unpaired().isEmpty()) {
+            throw new RefusedForSafety(
+                    "the WAL does not show which of the deleted and inserted rows are one updated row, so they can only be undone together",
+                    "leave --where and --column out, or load the old table beside today's with --load-as");
+        }
+        List<Table> counted = rows.pairs().counted();
+        if (counted.isEmpty()) {
+            throw new RefusedForSafety(subject.transaction().words()
+                    + (request.columns().areWholeRows() ? " has changed no row" : " has updated none of these columns")
+                    + (request.condition() == null
+                            ? ""
+                            : (request.columns().areWholeRows() ? "" : " in a row") + " that matches --where")
+                    + ": there is nothing to undo");
+        }
+        List<UndoTable> leftOut = new ArrayList<>(rows.tables().others());
+        leftOut.addAll(request.condition() == null ? List.of() : rows.pairs().withOtherRows());
+        FollowedKeys.requireParents(
+                before.in(rows.tables().database(), session -> FollowedKeys.from(session, leftOut)), counted);
+        return counted;
     }
 
     @Override
     public void close() {
-        try (objects;
-                RowChains unused = chains;
-                ExportOutput.Draft unpublished = draft) {
-            if (script != null) {
-                script.close();
+        try {
+            if (difference != null) {
+                difference.close();
             }
-            if (pairs != null) {
-                pairs.close();
-            }
-        } catch (IOException | UncheckedIOException e) {
-            throw request.output().notWritten(e);
+        } catch (UncheckedIOException e) {
+            throw script.output().notWritten(e);
         }
     }
 }

@@ -56,7 +56,7 @@ END $$;
 -- Returns the condition that the row l of production equals a version in the stage s.
 CREATE FUNCTION pg_temp.undo_equals(t pg_temp.undo_table, version text, which text DEFAULT 'compared') RETURNS text LANGUAGE sql AS $$
     SELECT format('ROW(%s)::text COLLATE "C" = ROW(%s)::text',
-        pg_temp.undo_columns(t, 'l.%s', ', ', which), pg_temp.undo_columns(t, '(s.' || version || ').%s', ', ', which))
+        pg_temp.undo_columns(t, 'l.%s%5$s', ', ', which), pg_temp.undo_columns(t, '(s.' || version || ').%s%5$s', ', ', which))
 $$;
 
 -- Locks the rows of production that have the key of one version, and then compares them with it.

@@ -15,7 +15,8 @@ CREATE FUNCTION pg_temp.undo_read_columns(t pg_temp.undo_table) RETURNS void LAN
             OR (t.only_columns IS NOT NULL AND quote_ident(attname) <> ALL (t.only_columns || t.key_columns)), typtype = 'd',
         coalesce(missing, CASE WHEN attgenerated = '' THEN expression END, 'NULL')
     FROM (
-        SELECT row_number() OVER (ORDER BY attnum) AS n, attname, atttypid, atttypmod, attcollation, attidentity, attgenerated, typtype,
+        SELECT row_number() OVER (ORDER BY array_position(t.line_columns, quote_ident(attname)), attnum) AS n,
+            attname, atttypid, atttypmod, attcollation, attidentity, attgenerated, typtype,
             CASE WHEN atthasmissing THEN quote_literal(array_to_string(attmissingval, '')) END AS missing,
             CASE WHEN attidentity <> '' THEN 'nextval(' || quote_literal(pg_get_serial_sequence(
                     coalesce(pg_partition_root(attrelid), attrelid)::text, attname)) || ')'
@@ -25,9 +26,10 @@ CREATE FUNCTION pg_temp.undo_read_columns(t pg_temp.undo_table) RETURNS void LAN
 $$;
 
 -- Returns columns of a table for a statement: each of them put into the form, with a separator between them.
+-- The fifth argument of the form makes a value print as it is stored: the output of xml leaves its declaration out.
 CREATE FUNCTION pg_temp.undo_columns(t pg_temp.undo_table, form text, separator text, which text DEFAULT 'all') RETURNS text
 LANGUAGE sql AS $$
-    SELECT coalesce(string_agg(format(form, name, type, collated, generation), separator ORDER BY n), '')
+    SELECT coalesce(string_agg(format(form, name, type, collated, generation, CASE type WHEN 'xml' THEN '::text' END), separator ORDER BY n), '')
     FROM pg_temp.undo_column
     WHERE tab = t.tab AND CASE which
         WHEN 'old' THEN NOT is_added

@@ -57,10 +57,11 @@ SET LOCAL maintenance_work_mem = :'work_mem';
 \endif
 
 -- The tables. The rows that could not be paired form one group in all tables with the same unpaired_group.
--- If only_columns is not NULL, only these are set back, in updated rows. The columns after that one are filled in below.
+-- If only_columns is not NULL, only these are set back, in updated rows. The lines then have the line_columns, wherever the
+-- table has these now. The columns after that one are filled in below.
 CREATE TEMP TABLE undo_table (
     tab integer, name text, definition text, width integer, key_columns text[], key_operators text[], unpaired_group oid,
-    only_columns text[],
+    only_columns text[], line_columns text[],
     relation regclass, stage text, identity text, path text, has_conflicts boolean) ON COMMIT DROP;
 -- The versions of rows that the transaction has removed (is_old) and written. Two versions of one row have the same pair.
 -- If the row has moved to another partition, its old version names that table as partner. Large objects have the tabs -1 to -3.
@@ -130,7 +131,8 @@ END $$;
 \endif
 SELECT n AS undo_objects, n > 0 AS undo_has_objects FROM pg_temp.undo_large_objects() n \gset
 SELECT count(*) > 0 AS undo_has_added, coalesce(string_agg(t.name || '.' || c.name, ', ' ORDER BY tab, n), '') AS undo_added
-    FROM pg_temp.undo_table t JOIN pg_temp.undo_column c USING (tab) WHERE is_added \gset
+    FROM pg_temp.undo_table t JOIN pg_temp.undo_column c USING (tab) WHERE is_added AND only_columns IS NULL \gset
+-- SEQUENCES
 SELECT t.name AS "table", inserted, set_back, deleted, left_wrong AS left_out FROM pg_temp.undo_table t, pg_temp.undo_counts(t);
 -- The session may go on, and run the script again.
 DISCARD TEMP;

@@ -1,0 +1,108 @@
+package io.tidemark.it.rescue;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.it.cluster.Cluster;
+import io.tidemark.it.cluster.PgTde;
+import io.tidemark.it.cluster.TestEnvironment;
+import io.tidemark.pipeline.demo.scratch.Programs;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** The undo refuses a migration before any recovery, and the commands that it prints lead back. */
+@ExtendWith(TestEnvironment.Provided.class)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class WayBackTest {
+    private final UndoBench bench;
+    private final Connection session;
+
+    WayBackTest(TestEnvironment environment) throws SQLException {
+        bench = new UndoBench(environment, Cluster.of(environment));
+        session = bench.newDatabase("shop", "UTF8");
+        bench.cluster.backup(bench.server);
+    }
+
+    @AfterAll
+    void close() throws SQLException {
+        session.close();
+        bench.close();
+    }
+
+    private List<String> rows(String table) throws SQLException {
+        return Cluster.texts(session, "SELECT to_jsonb(t) FROM " + table + " t ORDER BY id");
+    }
+
+    private Programs.Outcome refused(String xid) throws SQLException {
+        Programs.Outcome outcome = bench.rescue(8, "--undo", "--xid=" + xid, "--out=none.sql");
+        assertThat(outcome.output()).as("the plan of a recovery").doesNotContain("backup ");
+        return outcome;
+    }
+
+    @Test
+    void droppedColumnNewTypeAndNewPrices_allComeBack_andLaterWorkStays() throws SQLException {
+        Cluster.execute(session, """
+            CREATE TABLE customer (id integer PRIMARY KEY, email text, credit integer);
+            CREATE INDEX by_email ON customer (email);
+            CREATE VIEW mailing AS SELECT id, email FROM customer;
+            CREATE TABLE orders (id integer PRIMARY KEY, total numeric(8, 2), price integer) PARTITION BY RANGE (id);
+            CREATE TABLE early PARTITION OF orders FOR VALUES FROM (0) TO (20);
+            CREATE TABLE late PARTITION OF orders DEFAULT;
+            CREATE TABLE product (id integer PRIMARY KEY, price integer);
+            INSERT INTO customer SELECT i, i || '@example.com', i FROM generate_series(1, 50) i;
+            INSERT INTO orders SELECT i, i + 0.25, i FROM generate_series(1, 50) i;
+            INSERT INTO product SELECT i, i FROM generate_series(1, 50) i""");
+        List<List<String>> before = List.of(rows("customer"), rows("orders"), rows("product"), rows("mailing"));
+        String xid = UndoBench.commit(session, PgTde.UNENFORCED + """
+            ALTER TABLE customer DROP email CASCADE;
+            UPDATE customer SET credit = 0 WHERE id > 10;
+            UPDATE orders SET price = 0 WHERE id = 3;
+            ALTER TABLE orders ALTER total TYPE integer;
+            UPDATE product SET price = price * 100""");
+        Cluster.execute(session, "INSERT INTO product VALUES (51, 51)");
+        Cluster.archiveEverything(session);
+
+        String found = bench.cluster.run("wal", "find", "--xid=" + xid).output();
+        System.out.println(found);
+        assertThat(found)
+                .contains(
+                        "shop.public.product: 50 updated",
+                        "dropped column 2 of table shop.public.customer",
+                        "altered column 2 of partitioned table shop.public.orders",
+                        "dropped view shop.public.mailing",
+                        "dropped index shop.public.by_email");
+        Programs.Outcome refusal = refused(xid);
+        assertThat(refusal.errors()).containsOnlyOnce("--load-as customer_before").doesNotContain("early_before");
+        bench.goTheWayBack(refusal);
+
+        assertThat(Cluster.text(session, "DELETE FROM product WHERE id = 51 RETURNING price")).isEqualTo("51");
+        assertThat(List.of(rows("customer"), rows("orders"), rows("product"), rows("mailing"))).isEqualTo(before);
+        assertThat(Cluster.text(session, "SELECT to_regclass('by_email')")).isEqualTo("by_email");
+    }
+
+    @Test
+    void droppedAndTruncatedTables_comeBack_andAllElseIsNamed() throws SQLException {
+        Cluster.execute(session, """
+            CREATE TABLE old AS SELECT 1 AS id; CREATE TABLE cache (id integer PRIMARY KEY); INSERT INTO cache VALUES (1);
+            CREATE TABLE named (id integer PRIMARY KEY); INSERT INTO named VALUES (1)""");
+        String xid = UndoBench.commit(session, PgTde.UNENFORCED + """
+            DROP TABLE old; TRUNCATE cache; CREATE TABLE fresh AS SELECT 1 AS id;
+            ALTER TABLE named RENAME TO renamed; DELETE FROM renamed;
+            CREATE FUNCTION one() RETURNS integer RETURN 1""");
+
+        Programs.Outcome refusal = refused(xid);
+        bench.goTheWayBack(refusal);
+
+        assertThat(List.of(rows("old"), rows("cache"), rows("named_before"))).containsOnly(List.of("{\"id\": 1}"));
+        assertThat(refusal.errors())
+                .contains(
+                        "does not reverse that it created table shop.public.fresh",
+                        "does not reverse that it renamed table shop.public.named to shop.public.renamed",
+                        "does not reverse that it changed rows of shop.public.renamed: 1 deleted",
+                        "does not reverse that it changed functions");
+    }
+}
