@@ -7,9 +7,13 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -26,9 +30,12 @@ final class DroppedColumns {
     private static final int[] MIXING = {4, 6, 8, 16, 19, 4};
     private static final int[] FINISHING = {14, 11, 25, 16, 4, 14, 24};
 
-    private static final Set<Integer> NEW_NAMES = IntStream.rangeClosed(1, MOST_COLUMNS)
-            .mapToObj(number -> hash(("........pg.dropped." + number + "........").getBytes(StandardCharsets.US_ASCII)))
-            .collect(Collectors.toUnmodifiableSet());
+    /** The number of each column, by the hash of the name that it gets. */
+    private static final Map<Integer, Integer> NEW_NAMES = IntStream.rangeClosed(1, MOST_COLUMNS)
+            .boxed()
+            .collect(Collectors.toUnmodifiableMap(
+                    number -> hash(("........pg.dropped." + number + "........").getBytes(StandardCharsets.US_ASCII)),
+                    number -> number));
 
     private DroppedColumns() {}
 
@@ -60,8 +67,23 @@ final class DroppedColumns {
         return found;
     }
 
+    static Map<XactData.Table, SortedSet<Integer>> numbers(WalRecord record) {
+        requireAllHeld(record, "which columns the commit at " + record.start().lsn() + " drops");
+        Map<XactData.Table, SortedSet<Integer>> found = new HashMap<>();
+        for (XactData.Table table : tablesIn(record)) {
+            int ofTable = ChangedRows.hash((int) table.oid());
+            found.put(
+                    table,
+                    ChangedRows.of(record, table.database()).stream()
+                            .filter(message -> isOfNewName(message, ofTable))
+                            .map(message -> NEW_NAMES.get(Integer.rotateRight(message.hash() ^ ofTable, Byte.SIZE)))
+                            .collect(Collectors.toCollection(TreeSet::new)));
+        }
+        return found;
+    }
+
     private static boolean isOfNewName(ChangedRows.Message message, int ofTable) {
-        return NEW_NAMES.contains(Integer.rotateRight(message.hash() ^ ofTable, Byte.SIZE));
+        return NEW_NAMES.containsKey(Integer.rotateRight(message.hash() ^ ofTable, Byte.SIZE));
     }
 
     static boolean include(WalRecord record, long database, long table, byte[] column) {
@@ -76,14 +98,17 @@ final class DroppedColumns {
             }
             before = message;
         }
+        requireAllHeld(record, "whether the commit at " + record.start().lsn() + " drops the column");
+        return false;
+    }
+
+    private static void requireAllHeld(WalRecord record, String question) {
         if (!ChangedRows.areAllHeld(record)) {
             throw new NotInThisVersion(
-                    "cannot tell whether the commit at " + record.start().lsn()
-                            + " drops the column: it changes more than " + LongEnd.MOST_ENTRIES
+                    "cannot tell " + question + ": it changes more than " + LongEnd.MOST_ENTRIES
                             + " entries of system catalogs",
                     "give a --time, or an --lsn with --exclusive");
         }
-        return false;
     }
 
     /** Bob Jenkins's lookup3, as PostgreSQL has it on a little-endian processor. */

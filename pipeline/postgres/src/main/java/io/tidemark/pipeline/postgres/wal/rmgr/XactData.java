@@ -40,6 +40,15 @@ public sealed interface XactData extends MainData {
         return DroppedColumns.include(record, database, table, column);
     }
 
+    /**
+     * Returns the numbers of the columns that a commit drops, by their tables.
+     *
+     * @throws NotInThisVersion if the commit has too many messages to tell
+     */
+    static Map<Table, SortedSet<Integer>> droppedColumns(WalRecord record) {
+        return DroppedColumns.numbers(record);
+    }
+
     /** Returns false only if the record commits no drop of a column. */
     static boolean mayDropColumns(WalRecord record) {
         return DroppedColumns.mayBeIn(record);
