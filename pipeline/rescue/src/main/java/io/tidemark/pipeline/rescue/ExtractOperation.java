@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.rescue;
 
+import static io.tidemark.pipeline.base.control.Await.awaitDone;
+
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.base.config.RehearsalRules;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
@@ -7,17 +9,23 @@ import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.postgres.wal.encoding.ServerEncoding;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.repository.json.Json;
+import io.tidemark.pipeline.rescue.scratch.NextCommit;
 import io.tidemark.pipeline.rescue.scratch.ScratchServer;
 import io.tidemark.pipeline.rescue.scratch.TableExport;
 import io.tidemark.pipeline.rescue.undo.LoggedTransaction;
 import io.tidemark.pipeline.restore.RestoreSources;
+import io.tidemark.pipeline.restore.log.ReplayedLog;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.request.RecoveryGoal;
+import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.runtime.Site;
 import io.tidemark.pipeline.search.before.TurningPoint;
 import io.tidemark.sinks.StoreException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Takes tables out of a scratch copy of one database. */
@@ -83,9 +91,12 @@ public record ExtractOperation(
             RestorePlan whole = copy.planForExport(request, export.output()::requirePlaintextAllowed);
             RestorePlan plan = small.narrowed(whole, search -> search.besidesTables(export.tables()));
             Path server = copy.requirePossible(plan);
-            Path dump = !export.needsPgDump()
-                    ? null
-                    : copy.programs().dump(plan.draft().backup().cluster().postgres(), pgDump);
+            Supplier<Path> dump =
+                    () -> copy.programs().dump(plan.draft().backup().cluster().postgres(), pgDump);
+            if (export.needsPgDump()) {
+                // A missing program is reported before the recovery.
+                var unused = dump.get();
+            }
             ScratchCopy.Opened opened = copy.open(plan, server);
             ScratchCopy.Running running = opened.running();
             TableExport.Exported exported = export.run(
@@ -94,7 +105,11 @@ public record ExtractOperation(
                             ? null
                             : request.goal().databases().get(0),
                     dump,
-                    point == null ? null : point.removed());
+                    new TableExport.Accident(
+                            point == null ? null : point.removed(),
+                            export.needsCommit() && (point != null || namesCommit(request.goal()))
+                                    ? nextCommit(running.plan())
+                                    : null));
             return new Extracted(
                     exported,
                     running.plan().source().name(),
@@ -104,6 +119,32 @@ public record ExtractOperation(
                     running.plan().bytesOnDisk(),
                     small.whyWhole());
         }
+    }
+
+    /** Recovery to a time also stops before a commit, but the user does not mean that one. */
+    private static boolean namesCommit(RecoveryGoal goal) {
+        return goal.inclusion() == RecoveryGoal.Inclusion.EXCLUSIVE
+                && goal.target().kind() != RecoveryTarget.Kind.TIME;
+    }
+
+    /** Returns null if recovery has not stopped at a commit. The rows can be written without it, so a failure is only a remark. */
+    private @Nullable NextCommit nextCommit(RestorePlan plan) {
+        Lsn stop = plan.draft().stop().reached();
+        List<NextCommit> found = new ArrayList<>();
+        try {
+            ReplayedLog log = plan.draft().log();
+            if (stop != null) {
+                awaitDone(log.records(log.segmentAt(stop), record -> {
+                    if (record.start().lsn().equals(stop)) {
+                        NextCommit.of(record).ifPresent(found::add);
+                    }
+                }));
+            }
+        } catch (TidemarkException | StoreException unknown) {
+            audience.remark(
+                    "it is not known which columns and rows the transaction has changed: " + unknown.getMessage());
+        }
+        return found.isEmpty() ? null : found.get(0);
     }
 
     /** The file is written already, so a failure here is only a remark. */

@@ -51,9 +51,8 @@ final class DumpOptions {
             names = "--load-as",
             paramLabel = "NAME",
             description =
-                    "For a whole database, one schema or one table: the name under which it is loaded, beside the present one. Default: its own.")
-    @Nullable
-    String loadAs;
+                    "For a whole database, one schema or a table: the name under which it is loaded, beside the present one. Repeat it for each --table. Default: its own.")
+    List<String> newNames = List.of();
 
     @Option(
             names = DRY_RUN,
@@ -99,6 +98,16 @@ final class DumpOptions {
             long restoredBytes,
             @Json.IfPresent TurningPointText.@Nullable Report before) {}
 
+    /** Returns the new name of the database or the schema; null for its own. */
+    private @Nullable String loadAs() {
+        if (newNames.size() > 1) {
+            throw new UsageError(
+                    "--load-as is given " + newNames.size() + " times, and a database or a schema has one name",
+                    "give it once, or name tables with --table");
+        }
+        return newNames.isEmpty() ? null : newNames.get(0);
+    }
+
     List<WantedName> namedSchemas() {
         return schemas.stream()
                 .map(schema -> OptionText.parsed("--schema", schema, text -> WantedName.ofSchema(text, null)))
@@ -118,7 +127,7 @@ final class DumpOptions {
         if (!wanted.schemas().isEmpty() || dropped == null) {
             return wanted.schemas();
         }
-        if (wanted.databases().isEmpty() && loadAs == null) {
+        if (wanted.databases().isEmpty() && loadAs() == null) {
             return List.of(dropped);
         }
         console.remark("the whole database is written; to write only the schema, add --schema "
@@ -136,8 +145,8 @@ final class DumpOptions {
         DatabaseExport.Run run = dryRun ? DatabaseExport.Run.DRY : DatabaseExport.Run.REAL;
         ExportOutput output = output(given, wanted);
         Export export = chosen.isEmpty()
-                ? new DatabaseExport(output, loadAs, run)
-                : new SchemaExport(chosen, output, loadAs, run);
+                ? new DatabaseExport(output, loadAs(), run)
+                : new SchemaExport(chosen, output, loadAs(), run);
         output.requireWritable();
         CommandContext context = dryRun
                 ? given
@@ -193,8 +202,8 @@ final class DumpOptions {
         if (content == null) {
             return ServerEncoding.shown(dumped.load().name());
         }
-        return loadAs != null || content.schemas().size() > 1
-                ? loadAs
+        return loadAs() != null || content.schemas().size() > 1
+                ? loadAs()
                 : content.schemas().get(0);
     }
 
@@ -254,7 +263,7 @@ final class DumpOptions {
         done.notes().forEach(note -> report.println(Printable.of("note        " + note)));
         report.println(Printable.of("privilege   a superuser"
                 + (done.roles().isEmpty() ? "" : "; these roles must exist: " + LostState.named(done.roles()))));
-        if (loadAs == null) {
+        if (loadAs() == null) {
             report.println("name        the commands change nothing if it is taken; "
                     + (content == null ? "" : "--schema NAME with ") + "--load-as NAME gives another");
         }

@@ -16,7 +16,6 @@ import io.tidemark.pipeline.rescue.ExtractOperation;
 import io.tidemark.pipeline.rescue.RefusalHints;
 import io.tidemark.pipeline.rescue.scratch.ExportOutput;
 import io.tidemark.pipeline.rescue.scratch.RowCondition;
-import io.tidemark.pipeline.rescue.scratch.ScriptFrame;
 import io.tidemark.pipeline.rescue.scratch.TableExport;
 import io.tidemark.pipeline.restore.RestoreSources;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
@@ -150,30 +149,27 @@ public final class ExtractCommand implements Verb {
         }
         if (isForDump()) {
             undoing.requireUnused(Set.of());
+            if (condition != null) {
+                throw new UsageError(
+                        "--where chooses rows of tables, and a schema or a database is written with all its rows",
+                        "name the tables with --table, or leave --where out");
+            }
             dumping.run(
                     context,
                     asked,
                     new DumpOptions.Wanted(named, schemas, where, scope(), pgDump(context), typed(), wayOut()));
             return ExitCode.DONE;
         }
-        try {
-            if (undoing.undo) {
-                undo(context, named, names);
-            } else {
-                extractTables(context, named, names);
-            }
-            return ExitCode.DONE;
-        } catch (RuntimeException failure) {
-            // A shell gives a pipe the exit code of psql.
-            if (where.isStream() && context.console().outIsPipe() && !"csv".equals(format) && !dumping.dryRun) {
-                context.console().out().verbatim().print(ScriptFrame.FAILURE);
-            }
-            throw failure;
+        if (undoing.undo) {
+            undo(context, named, names);
+        } else {
+            extractTables(context, named, names);
         }
+        return ExitCode.DONE;
     }
 
     private void undo(CommandContext context, List<String> named, List<WantedName> names) {
-        if (format() != TableExport.Format.SQL || pgDump != null || dumping.loadAs != null) {
+        if (format() != TableExport.Format.SQL || pgDump != null || !dumping.newNames.isEmpty()) {
             throw new UsageError(
                     "--undo writes a script of its own, so --data-only, CSV, --load-as and --pg-dump have no meaning with it");
         }
@@ -241,15 +237,11 @@ public final class ExtractCommand implements Verb {
 
     private TableExport export(List<WantedName> names, ExportOutput output) {
         // The name has the same form as that of a schema with its database.
-        WantedName copy = dumping.loadAs == null
-                ? null
-                : OptionText.parsed("--load-as", dumping.loadAs, text -> WantedName.ofSchema(text, null));
-        return new TableExport(
-                names,
-                format(),
-                output,
-                undoing.conflicts(),
-                copy == null ? null : new TableExport.CopyName(copy.database(), String.valueOf(copy.schema())));
+        List<TableExport.CopyName> copies = dumping.newNames.stream()
+                .map(name -> OptionText.parsed("--load-as", name, text -> WantedName.ofSchema(text, null)))
+                .map(name -> new TableExport.CopyName(name.database(), String.valueOf(name.schema())))
+                .toList();
+        return new TableExport(names, format(), output, undoing.conflicts(), copies, condition());
     }
 
     private void extractTables(CommandContext given, List<String> named, List<WantedName> names) {

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the commands that load the dump of a database or of schemas, for a shell. */
@@ -46,11 +47,12 @@ final class LoadCommands {
         String existing = load.name().equals("postgres") ? "template1" : "postgres";
         String createdb = program("createdb") + " --maintenance-db=" + word(PsqlCommand.conninfo(connection, existing))
                 + " " + words(load.createdb()) + " -- " + word(load.name());
-        String pgRestore =
-                (writer == null ? "" : words(writer) + " | ") + program("pg_restore") + " " + database(load.settings())
-                        + (load.fitsOneTransaction() ? " --single-transaction" : " --exit-on-error")
-                        + (load.role() == null ? "" : " --role=" + load.role())
-                        + (file == null ? "" : " " + word(file.toString()));
+        String pgRestore = (writer == null ? "" : words(writer) + " | ") + program("pg_restore") + " "
+                + database(Stream.concat(load.guard().stream(), load.settings().stream())
+                        .toList())
+                + (load.fitsOneTransaction() ? " --single-transaction" : " --exit-on-error")
+                + (load.role() == null ? "" : " --role=" + load.role())
+                + (file == null ? "" : " " + word(file.toString()));
         List<String> commands = new ArrayList<>();
         if (!load.createdb().isEmpty()) {
             commands.add(createdb);
@@ -60,7 +62,7 @@ final class LoadCommands {
         }
         commands.add(load.role() == null ? pgRestore : asRole(load.role(), pgRestore));
         if (!load.after().isEmpty()) {
-            commands.add(psql(load.after()));
+            commands.add(psql(load.after(), load.guard()));
         }
         return String.join(" &&\n" + INDENT, commands);
     }
@@ -81,12 +83,16 @@ final class LoadCommands {
         return "-d " + word(PsqlCommand.conninfo(words, load.name()));
     }
 
-    /** The statements have the bytes of the catalogs, which the server must not convert from the terminal's encoding. */
     private String psql(List<String> statements) {
+        return psql(statements, List.of());
+    }
+
+    /** The statements have the bytes of the catalogs, which the server must not convert from the terminal's encoding. */
+    private String psql(List<String> statements, List<String> settings) {
         boolean isAscii = statements.stream().flatMapToInt(String::chars).allMatch(c -> c < 0x80);
         return (isAscii ? "" : "PGCLIENTENCODING=" + load.encoding() + " ") + program("psql")
                 + " -X -q -1 -v ON_ERROR_STOP=1 "
-                + database(List.of())
+                + database(settings)
                 + statements.stream()
                         .map(statement -> " \\\n" + INDENT + "  -c " + word(statement))
                         .collect(Collectors.joining());

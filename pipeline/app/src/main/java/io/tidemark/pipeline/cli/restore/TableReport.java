@@ -5,6 +5,7 @@ import io.tidemark.pipeline.base.event.Plural;
 import io.tidemark.pipeline.base.host.ShellWord;
 import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.postgres.SqlText;
+import io.tidemark.pipeline.rescue.scratch.LoadGuard;
 import io.tidemark.pipeline.rescue.scratch.TableExport;
 import io.tidemark.pipeline.restore.plan.LostState;
 import io.tidemark.pipeline.runtime.report.Printable;
@@ -48,23 +49,16 @@ record TableReport(TableExport.Exported done, ClusterSettings cluster) {
     }
 
     private List<String> notes() {
-        List<String> notes = new ArrayList<>(done.besides().notes());
+        List<String> notes =
+                new ArrayList<>(done.besides().notes(done.load().update() == null ? "the file" : "the last command"));
         TableExport.Load load = done.load();
         if (done.format() == TableExport.Format.CSV) {
             notes.add("a CSV file moves no sequence; if one was reset since the target, use --format sql --data-only");
         }
-        if (load.loadAs() != null) {
-            notes.add(
-                    "the copy " + load.loadAs()
-                            + " has the columns, the rows and the key, and only its owner can read it. Drop it when you are done");
-        }
-        if (load.droppedColumn() != null) {
-            notes.add(
-                    load.loadAs() == null
-                            ? "to give today's table the column again, run this command with --load-as NAME"
-                            : load.update() == null
-                                    ? "the copy has no key by which an UPDATE could take the column's values"
-                                    : "the last command, for a superuser, adds the column again with its values. Leave its ALTER TABLE out if the column is back already");
+        if (load.copyNotes() != null) {
+            notes.addAll(load.copyNotes());
+        } else if (load.droppedColumn() != null) {
+            notes.add("to give today's table the column again, run this command with --load-as NAME");
         }
         return notes;
     }
@@ -98,7 +92,9 @@ record TableReport(TableExport.Exported done, ClusterSettings cluster) {
                 + SqlText.dollarQuoted("BEGIN IF EXISTS (TABLE " + table
                         + ") THEN RAISE $e$the table has rows and no key: use extract --data-only$e$; END IF; END");
         return Stream.of(
-                TableExport.FOR_LOADING + (done.load().hasKey() ? "" : guard),
+                (done.load().isGuarded() ? LoadGuard.forCommand(LoadGuard.WithoutPrivilege.WARN) + " " : "")
+                        + TableExport.FOR_LOADING
+                        + (done.load().hasKey() ? "" : guard),
                 "COPY " + table + (columns.isEmpty() ? "" : " (" + String.join(", ", columns) + ")")
                         + " FROM STDIN (FORMAT csv, HEADER, ENCODING "
                         + done.encoding().toLowerCase(Locale.ROOT) + ")");

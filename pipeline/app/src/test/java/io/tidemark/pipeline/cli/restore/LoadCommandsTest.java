@@ -37,6 +37,7 @@ final class LoadCommandsTest {
                 List.of(),
                 List.of("A"),
                 List.of(),
+                List.of(),
                 /* fitsOneTransaction= */ false,
                 List.of("B"),
                 List.of("boss"),

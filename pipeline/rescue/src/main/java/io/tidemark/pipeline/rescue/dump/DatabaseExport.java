@@ -15,6 +15,7 @@ import io.tidemark.pipeline.rescue.scratch.ExportOutput;
 import io.tidemark.pipeline.rescue.scratch.ExportStream;
 import io.tidemark.pipeline.rescue.scratch.PgDump;
 import io.tidemark.pipeline.rescue.scratch.ScratchServer;
+import io.tidemark.pipeline.rescue.scratch.StoredXml;
 import io.tidemark.pipeline.restore.opening.Disconnection;
 import io.tidemark.pipeline.restore.tde.DatabaseKeys;
 import io.tidemark.pipeline.search.names.WantedName;
@@ -56,7 +57,8 @@ public record DatabaseExport(ExportOutput output, @Nullable String newName, Run 
      * @param name of the database into which the dump is loaded
      * @param createdb the options of that program; empty if the database must exist
      * @param before statements for the new database, before pg_restore
-     * @param settings for the session of pg_restore, as {@code name=value}
+     * @param guard the settings for pg_restore and for the statements after it, as {@code name=value}
+     * @param settings further ones for pg_restore
      * @param after statements for the time after it
      * @param superusers those that could log in at the target
      * @param role a role that the commands make for pg_restore alone; null if they need none
@@ -66,6 +68,7 @@ public record DatabaseExport(ExportOutput output, @Nullable String newName, Run 
             String encoding,
             List<String> createdb,
             List<String> before,
+            List<String> guard,
             List<String> settings,
             boolean fitsOneTransaction,
             List<String> after,
@@ -162,6 +165,7 @@ public record DatabaseExport(ExportOutput output, @Nullable String newName, Run 
                 session.encoding().name(),
                 definition.optionsOfCreatedb(),
                 before,
+                encrypted.guard(),
                 encrypted.settings(),
                 definition.fitsOneTransaction(OBJECTS),
                 after,
@@ -222,6 +226,7 @@ public record DatabaseExport(ExportOutput output, @Nullable String newName, Run 
      * @param selection options of pg_dump; empty for the whole database
      */
     static long write(PgDump dump, List<String> selection, PgDump.Witness witness, ExportOutput output) {
+        StoredXml.printUnchanged(dump.server(), dump.database());
         if (output instanceof ExportFile to) {
             try {
                 Path partial = to.begin(dump.server().place());

@@ -5,6 +5,7 @@ import static io.tidemark.pipeline.base.control.Await.awaitDone;
 import io.tidemark.pipeline.postgres.PostgresConnection;
 import io.tidemark.pipeline.postgres.SqlText;
 import io.tidemark.pipeline.rescue.scratch.EnforcedEncryption;
+import io.tidemark.pipeline.rescue.scratch.LoadGuard;
 import java.util.List;
 import java.util.Locale;
 
@@ -12,11 +13,12 @@ import java.util.Locale;
  * Lets a dump load where {@code pg_tde.enforce_encryption} is on. pg_restore runs without that setting, for the reason that
  * {@link EnforcedEncryption} gives. The tables that were plain at the target are encrypted afterwards.
  *
+ * @param guard the settings for all sessions that read rows
  * @param settings for the session of pg_restore, as {@code name=value}
  * @param after statements for the time after pg_restore
  */
-record EncryptedLoad(List<String> settings, List<String> after) {
-    static final EncryptedLoad NONE = new EncryptedLoad(List.of(), List.of());
+record EncryptedLoad(List<String> guard, List<String> settings, List<String> after) {
+    static final EncryptedLoad NONE = new EncryptedLoad(List.of(), List.of(), List.of());
 
     /** pg_restore makes a parent before its children. pg_tde accepts only that order here, because it alters no mixed tree. */
     private static final String PLAIN =
@@ -54,7 +56,11 @@ record EncryptedLoad(List<String> settings, List<String> after) {
         boolean hasPlain = notes.add(
                 "these plain tables are encrypted after the load, if " + EnforcedEncryption.SETTING + " is on: ",
                 "SELECT oid::regclass::text FROM (" + plain + ") plain");
+        notes.all()
+                .add("pg_tde does not encrypt temporary files, so the commands write none. If a large index fails with"
+                        + " \"temp_file_limit\", drop what was loaded, " + LoadGuard.WAY_ON);
         return new EncryptedLoad(
+                LoadGuard.SETTINGS,
                 List.of(EnforcedEncryption.SETTING + "=off"),
                 hasPlain
                         ? List.of("DO " + SqlText.dollarQuoted(String.format(Locale.ROOT, ENCRYPT, enforced, plain)))

@@ -277,6 +277,7 @@ public record SchemaExport(
                 session.encoding().name(),
                 List.of(),
                 hasDefaults ? List.of() : List.of(REQUIRE_NO_DEFAULTS),
+                encrypted.guard(),
                 encrypted.settings(),
                 database.fitsOneTransaction("SELECT count(*) FROM pg_class WHERE " + content.scope()),
                 after.stream().map(database::bytesOf).toList(),

@@ -5,17 +5,19 @@ import static io.tidemark.pipeline.postgres.SqlText.literal;
 import static io.tidemark.pipeline.rescue.scratch.ScratchServer.value;
 
 import io.tidemark.pipeline.postgres.PostgresConnection;
-import io.tidemark.pipeline.postgres.QueryResult;
 import io.tidemark.pipeline.postgres.SqlText;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The objects that {@code DROP TABLE … CASCADE} takes with some tables, and that pg_dump does not write with them. The database may have
+ * The objects that {@code DROP TABLE … CASCADE} takes with some tables, and that pg_dump does not write with them; or the same for columns.
+ * The database may have
  * changed since the target, so the script only warns if it cannot make one of them: the tables come back in any case.
  *
  * @param views each after those that it reads
@@ -31,8 +33,9 @@ record Dependents(List<View> views, List<ForeignKey> foreignKeys, Publications p
      */
     private static final String LOST = """
         WITH RECURSIVE tables AS (SELECT unnest(%s)::oid AS oid),
+        dropped AS (SELECT 'pg_class'::regclass::oid, id, part::integer FROM (%s) places (id, part)),
         lost(class, id, part) AS (
-            SELECT 'pg_class'::regclass::oid, oid, 0 FROM tables
+            TABLE dropped
             UNION SELECT next.* FROM lost, LATERAL (
                 SELECT classid, objid, objsubid FROM pg_depend WHERE refclassid = class AND refobjid = id AND part IN (0, refobjsubid)
                 UNION ALL SELECT refclassid, refobjid, refobjsubid FROM pg_depend
@@ -53,7 +56,7 @@ record Dependents(List<View> views, List<ForeignKey> foreignKeys, Publications p
                 JOIN pg_depend ON refclassid = 'pg_class'::regclass AND refobjid = depths.oid AND classid = 'pg_rewrite'::regclass
                 JOIN pg_rewrite r ON r.oid = objid AND ev_class <> depths.oid AND ev_class IN (SELECT oid FROM views)
             WHERE depth < (SELECT count(*) FROM views))
-        SELECT nspname, relname, pg_describe_object('pg_class'::regclass, v.oid, 0), relkind = 'm' AND relispopulated
+        SELECT nspname, relname, pg_describe_object('pg_class'::regclass, v.oid, 0), relkind = 'm' AND relispopulated, v.oid
         FROM views v JOIN pg_namespace n ON n.oid = relnamespace ORDER BY (SELECT max(depth) FROM depths WHERE oid = v.oid), v.oid""";
 
     private static final String FOREIGN_KEYS = """
@@ -64,6 +67,7 @@ record Dependents(List<View> views, List<ForeignKey> foreignKeys, Publications p
     private static final String OTHERS = """
         SELECT pg_describe_object(class, id, part) FROM lost l
         WHERE NOT (class = 'pg_class'::regclass AND (id IN (TABLE tables) OR id IN (SELECT oid FROM views)))
+            AND (class, id, part) NOT IN (TABLE dropped)
             AND NOT (class = 'pg_constraint'::regclass AND id IN (SELECT oid FROM keys))
             AND (class = 'pg_statistic_ext'::regclass
                 OR class = 'pg_publication_rel'::regclass AND id IN (SELECT oid FROM pg_publication_rel r WHERE NOT %s)
@@ -115,7 +119,7 @@ record Dependents(List<View> views, List<ForeignKey> foreignKeys, Publications p
         END""";
 
     /** @param name with its schema, both always in double quotes */
-    record View(String name, String description, boolean hasRows) {}
+    record View(String name, String description, boolean hasRows, long oid) {}
 
     record ForeignKey(
             String table,
@@ -126,27 +130,59 @@ record Dependents(List<View> views, List<ForeignKey> foreignKeys, Publications p
             @Nullable String comment) {}
 
     static Dependents of(PostgresConnection session, List<String> tables) {
-        String lost = String.format(Locale.ROOT, LOST, ScriptText.relations(tables));
-        List<View> views = new ArrayList<>();
-        for (QueryResult.Row row : awaitList(session.rows(lost + VIEWS))) {
-            views.add(new View(
-                    SqlText.quoted(value(row, 0)) + "." + SqlText.quoted(value(row, 1)),
-                    value(row, 2),
-                    value(row, 3).equals("t")));
-        }
+        String lost = String.format(Locale.ROOT, LOST, ScriptText.relations(tables), "SELECT oid, 0 FROM tables");
         return new Dependents(
-                views,
-                awaitList(session.rows(lost + FOREIGN_KEYS)
-                        .map(row -> new ForeignKey(
-                                value(row, 0),
-                                value(row, 1),
-                                value(row, 2),
-                                value(row, 3),
-                                value(row, 4),
-                                row.text(5)))),
+                views(session, lost),
+                foreignKeys(session, lost),
                 Publications.of(session, "oid = ANY (" + ScriptText.relations(tables) + ")", List.of()),
-                awaitList(session.rows(lost + String.format(Locale.ROOT, OTHERS, Publications.IS_MEMBER))
-                        .map(row -> value(row, 0))));
+                others(session, lost));
+    }
+
+    /**
+     * Finds what a transaction has dropped with some columns, except for indexes and the other constraints. To alter a column, it may have dropped views too.
+     *
+     * @param dropped a query for the relations and the numbers of the dropped columns
+     * @param changed the same, with the altered ones
+     * @param isDropped tells by its OID whether the transaction has dropped a view
+     */
+    static Dependents ofColumns(PostgresConnection session, String dropped, String changed, LongPredicate isDropped) {
+        String lost = lostWith(dropped);
+        List<String> others = new ArrayList<>(others(session, lost));
+        views(session, lost).stream()
+                .filter(view -> !isDropped.test(view.oid()))
+                .forEach(view -> others.add("the earlier definition of " + view.description()));
+        return new Dependents(
+                views(session, lostWith(changed)).stream()
+                        .filter(view -> isDropped.test(view.oid()))
+                        .toList(),
+                foreignKeys(session, lost),
+                Publications.NONE,
+                others);
+    }
+
+    /** Returns a WITH clause whose {@code lost} has all that depends on the columns that a query finds. */
+    static String lostWith(String columns) {
+        return String.format(Locale.ROOT, LOST, ScriptText.relations(List.of()), columns);
+    }
+
+    private static List<View> views(PostgresConnection session, String lost) {
+        return awaitList(session.rows(lost + VIEWS)
+                .map(row -> new View(
+                        SqlText.quoted(value(row, 0)) + "." + SqlText.quoted(value(row, 1)),
+                        value(row, 2),
+                        value(row, 3).equals("t"),
+                        Long.parseLong(value(row, 4)))));
+    }
+
+    private static List<ForeignKey> foreignKeys(PostgresConnection session, String lost) {
+        return awaitList(session.rows(lost + FOREIGN_KEYS)
+                .map(row -> new ForeignKey(
+                        value(row, 0), value(row, 1), value(row, 2), value(row, 3), value(row, 4), row.text(5))));
+    }
+
+    private static List<String> others(PostgresConnection session, String lost) {
+        return awaitList(session.rows(lost + String.format(Locale.ROOT, OTHERS, Publications.IS_MEMBER))
+                .map(row -> value(row, 0)));
     }
 
     /** Returns descriptions of what the script brings back. */
@@ -160,7 +196,7 @@ record Dependents(List<View> views, List<ForeignKey> foreignKeys, Publications p
     }
 
     /** Returns the statements, which need the tables with their keys and rows. */
-    String script(PostgresConnection session, PgDump dump, Definitions definitions) throws IOException {
+    String script(PostgresConnection session, Supplier<PgDump> dump, Definitions definitions) throws IOException {
         StringBuilder script = new StringBuilder();
         for (ForeignKey key : foreignKeys) {
             String name = SqlText.quoted(key.name());
@@ -183,7 +219,7 @@ record Dependents(List<View> views, List<ForeignKey> foreignKeys, Publications p
                     + ScriptText.SAFE_PATH.strip();
             String description = literal(view.description());
             String statements = definitions.text(
-                    dump.schema("--schema-only", List.of(view.name())).entries(),
+                    dump.get().schema("--schema-only", List.of(view.name())).entries(),
                     Privileges.of(session, List.of(view.name())));
             script.append(ScriptText.block(String.format(
                     Locale.ROOT,

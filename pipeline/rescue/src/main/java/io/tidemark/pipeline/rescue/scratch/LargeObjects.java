@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -35,11 +36,11 @@ public record LargeObjects(List<Long> oids, List<String> unsearched) {
     /** Finds the columns of type oid, and of domains, arrays and composite types that contain it. */
     private static final String COLUMNS = """
         WITH RECURSIVE parts(relation, name, type, is_composite) AS (
-            SELECT attrelid, attname, atttypid, false FROM pg_attribute WHERE attrelid = ANY (%s) AND attnum > 0 AND NOT attisdropped
+            SELECT attrelid, attname, atttypid, false FROM pg_attribute WHERE attrelid = ANY (%1$s) AND attnum > 0 AND NOT attisdropped
             UNION SELECT relation, name, inner_type, is_composite OR typrelid <> 0 FROM parts JOIN pg_type t ON t.oid = type, LATERAL (
                 SELECT typbasetype UNION SELECT typelem
                 UNION SELECT atttypid FROM pg_attribute WHERE attrelid = typrelid AND attnum > 0) AS within (inner_type))
-        SELECT DISTINCT relation::regclass, quote_ident(name), is_composite OR attgenerated <> ''
+        SELECT DISTINCT relation::regclass, quote_ident(name), is_composite OR attgenerated <> '', array_position(%1$s, relation::regclass)
         FROM parts JOIN pg_attribute ON (attrelid, attname) = (relation, name) WHERE type = 'oid'::regtype ORDER BY 1, 2""";
 
     /** The owner comes last, because the role that loads the script may have no right to the object afterwards. */
@@ -82,6 +83,12 @@ public record LargeObjects(List<Long> oids, List<String> unsearched) {
      */
     public static LargeObjects of(PostgresConnection session, List<String> tables, ScratchServer server)
             throws IOException {
+        return of(session, tables, server, ChosenRows.ALL);
+    }
+
+    /** Does the same for some of the rows. */
+    static LargeObjects of(PostgresConnection session, List<String> tables, ScratchServer server, ChosenRows rows)
+            throws IOException {
         List<QueryResult.Row> columns =
                 awaitList(session.rows(String.format(Locale.ROOT, COLUMNS, ScriptText.relations(tables))));
         long[] all = columns.isEmpty()
@@ -100,7 +107,7 @@ public record LargeObjects(List<Long> oids, List<String> unsearched) {
             if (value(column, 2).equals("f")) {
                 awaitDone(session.query(
                         "COPY " + value(column, 0) + " (" + value(column, 1) + ")" + server.copyTo(numbers)));
-                mark(numbers, all, used);
+                mark(numbers, rows.inOrder(tables.get(Integer.parseInt(value(column, 3)) - 1)), all, used);
             }
         }
         return new LargeObjects(
@@ -112,10 +119,10 @@ public record LargeObjects(List<Long> oids, List<String> unsearched) {
                         .toList());
     }
 
-    private static void mark(Path numbers, long[] all, BitSet used) throws IOException {
+    private static void mark(Path numbers, BooleanSupplier isChosen, long[] all, BitSet used) throws IOException {
         try (BufferedReader lines = Files.newBufferedReader(numbers, StandardCharsets.US_ASCII)) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                for (Matcher number = NUMBER.matcher(line); number.find(); ) {
+                for (Matcher number = NUMBER.matcher(isChosen.getAsBoolean() ? line : ""); number.find(); ) {
                     int index = Arrays.binarySearch(all, Long.parseLong(number.group()));
                     if (index >= 0) {
                         used.set(index);

@@ -24,15 +24,43 @@ import org.jspecify.annotations.Nullable;
 record LostRows(
         List<SourceTable> tables, RowProof proof, @Nullable RemovedObjects accident) {
 
-    /** Returns for each table with rows of its own how many it had at the target. */
-    Map<String, Long> atTarget() {
+    /** Returns for each table how many of the chosen rows it had at the target. */
+    Map<String, Long> atTarget(ChosenRows chosen) {
         Map<String, Long> rows = new HashMap<>();
-        tables.forEach(table -> table.members().forEach(member -> rows.put(member.name(), proof.rows(member.oid()))));
+        tables.forEach(table -> table.members()
+                .forEach(member -> rows.put(member.name(), chosen.count(member.name(), proof.rows(member.oid())))));
         return rows;
     }
 
-    /** Returns for each table how many of these the accident has removed, as far as that is known. */
-    Map<String, Long> removed() {
+    /**
+     * Returns for each table how many of the chosen rows the accident has removed, as far as that is known.
+     *
+     * @param reader a session of {@link TableReader}
+     * @param commit of the accident; null if it is not known
+     */
+    Map<String, Long> removed(PostgresConnection reader, ChosenRows chosen, @Nullable NextCommit commit) {
+        Map<String, Long> all = atTarget(ChosenRows.ALL);
+        Map<String, Long> lost = removed();
+        lost.replaceAll((table, removed) -> {
+            long rows = all.getOrDefault(table, 0L);
+            long some = chosen.count(table, rows);
+            if (some == rows || removed == 0) {
+                return removed;
+            }
+            if (removed >= rows || commit == null) {
+                return removed >= rows ? some : 0;
+            }
+            // The rows that the transaction deletes have its ID already. So have those that it updates or locks.
+            // Then this gives the least possible number, and the script asks before it adds more.
+            String marked = "count(*) FILTER (WHERE t.xmax = ANY (" + commit.xidArray() + "))";
+            long within = chosen.aggregate(reader, table, marked).sum();
+            long outside = ChosenRows.ALL.aggregate(reader, table, marked).sum() - within;
+            return Math.max(0, Math.min(within, removed - outside));
+        });
+        return lost;
+    }
+
+    private Map<String, Long> removed() {
         Map<Long, RemovedObject> named = new HashMap<>();
         Stream.ofNullable(accident).flatMap(one -> one.objects().stream()).forEach(one -> named.put(one.oid(), one));
         Map<String, Long> lost = new HashMap<>();

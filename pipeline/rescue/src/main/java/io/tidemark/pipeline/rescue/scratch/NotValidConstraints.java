@@ -40,8 +40,7 @@ public final class NotValidConstraints {
                     string_agg(format('ALTER %%s VALIDATE CONSTRAINT %%I;', object, conname), ' ') FILTER (WHERE loses_proof),
                     string_agg(format('COMMENT ON CONSTRAINT %%I ON %%s IS %%L;', conname, regexp_replace(object, '^TABLE ', ''), comment), ' ')
                         FILTER (WHERE comment IS NOT NULL)) AS %3$s_add
-            FROM copies \\gset
-            """;
+            FROM copies""";
 
     private NotValidConstraints() {}
 
@@ -52,6 +51,11 @@ public final class NotValidConstraints {
      * @param foreignKeys the condition under which these are dropped too
      */
     public static String variables(String prefix, String tables, String foreignKeys) {
+        return query(prefix, tables, foreignKeys) + " \\gset\n";
+    }
+
+    /** Returns the query whose two columns have these names. */
+    static String query(String prefix, String tables, String foreignKeys) {
         return String.format(Locale.ROOT, QUERY, tables, foreignKeys, prefix);
     }
 }

@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 record Privileges(Map<String, String> expected) {
 
     /** An expression for the row {@code c} of {@code pg_class}. GRANT ALL has included MAINTAIN since PostgreSQL 17, so that is left out. */
-    static final String DESCRIPTION = """
+    private static final String DESCRIPTION = """
         concat('owner ', c.relowner::regrole, (
             SELECT string_agg(DISTINCT concat(', ', privilege_type, of_column, ' to ', coalesce(nullif(grantee, 0)::regrole::text, 'PUBLIC'),
                 CASE WHEN is_grantable THEN ' with grant option' END) COLLATE "C", '')
@@ -29,6 +29,19 @@ record Privileges(Map<String, String> expected) {
                 SELECT '', coalesce(c.relacl, acldefault(CASE c.relkind WHEN 'S' THEN 's' ELSE 'r' END::"char", c.relowner))
                 UNION ALL SELECT format(' (%I)', attname), attacl FROM pg_attribute WHERE attrelid = c.oid AND NOT attisdropped AND attacl <> '{}'
             ) lists (of_column, list), aclexplode(nullif(list, '{}')) WHERE privilege_type <> 'MAINTAIN'))""";
+
+    /** Defines the function that {@link #around} calls. */
+    static final String REQUIRE = """
+        CREATE FUNCTION pg_temp.tidemark_require_privileges(relation regclass, expected text) RETURNS void LANGUAGE plpgsql AS $$
+        DECLARE
+            found constant text := (SELECT @PRIVILEGES@ FROM pg_class c WHERE oid = relation);
+        BEGIN
+            IF found <> expected THEN
+                RAISE SQLSTATE 'TM002' USING MESSAGE = format('%s would get other privileges than it had; nothing was changed', relation),
+                    DETAIL = format('It had: %s. It would get: %s.', expected, found);
+            END IF;
+        END $$;
+        """.replace("@PRIVILEGES@", DESCRIPTION);
 
     private static final String WITH_SEQUENCES = """
          FROM pg_class c WHERE oid = ANY (%1$s) OR relkind = 'S' AND oid IN (

@@ -19,6 +19,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import java.util.stream.Collectors;
 
 /** The condition of {@code --where}. It runs on a scratch server, read-only, as the role of {@link TableReader}. */
@@ -82,11 +83,25 @@ public record RowCondition(String text) {
          * @throws UsageError if the server refuses the condition
          */
         public void eachMatch(PostgresConnection reader, String among, Consumer<String> action) {
+            each(reader, "ctid", "ctid, * FROM ONLY " + table + " WHERE " + among, row -> action.accept(value(row, 0)));
+        }
+
+        /** Does the same for all rows, and adds the number of each in the table's physical order, from 1. */
+        void eachNumberedMatch(PostgresConnection reader, ObjLongConsumer<String> action) {
+            each(
+                    reader,
+                    "ctid, tidemark_number",
+                    "ctid, pg_catalog.row_number() OVER (ROWS UNBOUNDED PRECEDING) AS tidemark_number, * FROM ONLY "
+                            + table,
+                    row -> action.accept(value(row, 0), Long.parseLong(value(row, 1))));
+        }
+
+        private void each(PostgresConnection reader, String columns, String rows, Consumer<QueryResult.Row> action) {
             // A cursor takes only one statement, so the condition cannot end the query and begin another.
-            String query = literal("SELECT ctid FROM (SELECT ctid, * FROM ONLY " + table + " WHERE " + among
-                            + " OFFSET 0) " + alias + " WHERE (")
+            // IS TRUE keeps a subquery from becoming a join, which would change the order of the rows.
+            String query = literal("SELECT " + columns + " FROM (SELECT " + rows + " OFFSET 0) " + alias + " WHERE (")
                     + " OPERATOR(pg_catalog.||) pg_catalog.convert_from('\\x"
-                    + HexFormat.of().formatHex((text + "\n)").getBytes(StandardCharsets.UTF_8)) + "', 'UTF8')";
+                    + HexFormat.of().formatHex((text + "\n) IS TRUE").getBytes(StandardCharsets.UTF_8)) + "', 'UTF8')";
             try {
                 awaitDone(reader.query(
                         "SAVEPOINT condition; SET LOCAL transaction_read_only = on; SET LOCAL enable_indexscan = on; "
@@ -98,7 +113,7 @@ public record RowCondition(String text) {
                         reader.rows("FETCH ALL matches"),
                         ROWS_AT_ONCE,
                         () -> Duration.ofSeconds(1),
-                        rows -> rows.forEach(row -> action.accept(value(row, 0))));
+                        some -> some.forEach(action));
             } catch (PostgresFailed failure) {
                 throw failure.sqlState()
                                 .filter(state ->
@@ -106,7 +121,8 @@ public record RowCondition(String text) {
                                 .isEmpty()
                         ? failure
                         : new UsageError(
-                                "--where has failed on " + ServerEncoding.shown(table) + ": " + failure.getMessage(),
+                                "--where has failed on " + ServerEncoding.shown(table) + ": "
+                                        + String.valueOf(failure.getMessage()).replaceFirst("(?s)^.*?: ERROR: ", ""),
                                 "write one condition that only reads, without the word WHERE: --where 'customer_id = 42'. It must fit each table; --table chooses them",
                                 failure);
             }

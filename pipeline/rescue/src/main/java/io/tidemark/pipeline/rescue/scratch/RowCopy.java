@@ -16,6 +16,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.function.BooleanSupplier;
 import reactor.core.publisher.Mono;
 
 /** Lets a scratch server write rows into a stream. They pass through a named pipe, so they touch no disk, and a row may have any length. Blocks. */
@@ -42,12 +43,13 @@ final class RowCopy {
     }
 
     /**
-     * Returns how many rows have arrived.
+     * Returns how many rows it has passed on.
      *
      * @param source what stands between COPY and TO
      * @param options what follows the destination
+     * @param isChosen asked once for each row
      */
-    long copy(String source, String options, Form form, OutputStream out) throws IOException {
+    long copy(String source, String options, Form form, BooleanSupplier isChosen, OutputStream out) throws IOException {
         // While this process holds the pipe open for writing too, neither side waits for the other, and the reader sees
         // no early end.
         try (FileChannel held = FileChannel.open(pipe, StandardOpenOption.READ, StandardOpenOption.WRITE);
@@ -55,7 +57,8 @@ final class RowCopy {
             Mono<QueryResult> writing = session.query("COPY " + source + server.copyTo(pipe) + options)
                     .doFinally(any -> release(held));
             return await(Mono.zip(
-                    sequential(() -> pass(in, form, out)).onErrorMap(IOException.class, UncheckedIOException::new),
+                    sequential(() -> pass(in, form, isChosen, out))
+                            .onErrorMap(IOException.class, UncheckedIOException::new),
                     writing,
                     (rows, any) -> rows));
         }
@@ -69,16 +72,25 @@ final class RowCopy {
         }
     }
 
-    private static long pass(InputStream in, Form form, OutputStream out) throws IOException {
+    private static long pass(InputStream in, Form form, BooleanSupplier isChosen, OutputStream out) throws IOException {
         long rows = 0;
         boolean isQuoted = false;
+        boolean passes = isChosen.getAsBoolean();
         byte[] buffer = new byte[BUFFER_BYTES];
         for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
+            int kept = 0;
             for (int i = 0; i < read; i++) {
-                isQuoted ^= buffer[i] == '"' && form == Form.CSV;
-                rows += buffer[i] == '\n' && !isQuoted ? 1 : 0;
+                byte next = buffer[i];
+                if (passes) {
+                    buffer[kept++] = next;
+                }
+                isQuoted ^= next == '"' && form == Form.CSV;
+                if (next == '\n' && !isQuoted) {
+                    rows += passes ? 1 : 0;
+                    passes = isChosen.getAsBoolean();
+                }
             }
-            out.write(buffer, 0, read);
+            out.write(buffer, 0, kept);
         }
         return rows;
     }

@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.rescue.scratch;
 
-import static io.tidemark.pipeline.base.control.Await.await;
 import static io.tidemark.pipeline.base.control.Await.awaitList;
 import static io.tidemark.pipeline.postgres.SqlText.literal;
 import static io.tidemark.pipeline.rescue.scratch.ScratchServer.value;
@@ -98,16 +97,13 @@ record RowLoad(String table, List<String> sources, List<String> columns, String 
     }
 
     /** @param reader a session of {@link TableReader}, with {@link ScriptFrame#SETTINGS} */
-    long digest(PostgresConnection reader) {
+    long digest(PostgresConnection reader, ChosenRows chosen) {
         String digest = String.format(
                 Locale.ROOT,
                 OF_ALL.replace("@ENCODING@", reader.encoding().name()),
                 columns.stream().map("t."::concat).collect(Collectors.joining(", ")));
         return sources.stream()
-                .mapToLong(source -> Long.parseLong(value(
-                        await(reader.query("SELECT " + digest + " FROM ONLY " + source + " t"))
-                                .single(),
-                        0)))
+                .flatMapToLong(source -> chosen.aggregate(reader, source, digest))
                 .reduce(0, (sum, one) -> (sum + one) % MODULUS);
     }
 }

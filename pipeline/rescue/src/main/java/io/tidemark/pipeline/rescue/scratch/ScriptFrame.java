@@ -26,13 +26,6 @@ public final class ScriptFrame {
 
     public static final String FINISHED = "CLOSE tidemark_unfinished;\n";
 
-    /** What a pipe gets in place of a script that could not be written, so that psql does not end with 0. */
-    public static final String FAILURE = """
-
-            \\set ON_ERROR_STOP on
-            DO $$BEGIN RAISE 'tidemark has failed; nothing was changed'; END$$;
-            """;
-
     /** What a script does about rows that later work has touched, unless its user says otherwise. */
     public enum Conflicts {
         REFUSE("off"),

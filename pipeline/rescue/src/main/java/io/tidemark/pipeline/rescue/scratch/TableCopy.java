@@ -8,28 +8,53 @@ import static io.tidemark.pipeline.rescue.scratch.ScratchServer.value;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.postgres.PostgresConnection;
 import io.tidemark.pipeline.postgres.QueryResult;
-import io.tidemark.pipeline.postgres.SqlText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
  * A table of the target under another name, to stand beside today's. It is one plain table with the columns, the rows and the key. So nothing of it
- * collides with the original, fires or refers to other tables, and only its owner can read it.
+ * collides with the original, fires or refers to other tables, and it has no privileges but its owner's.
  *
  * @param name with its schema, quoted for SQL
  * @param key empty if the copy has none
+ * @param procedure the name for {@link ColumnsBack}, in the same form
  */
-record TableCopy(SourceTable source, String name, List<TableKey> key) {
+record TableCopy(SourceTable source, String name, List<TableKey> key, String procedure) {
 
-    /** The accident may have dropped a column's type too. */
+    /** The accident may have dropped a column's type too, or replaced an enum by one with fewer labels. */
     private static final String COLUMNS = """
-        SELECT quote_ident(attname), format_type(atttypid, atttypmod),
-            CASE WHEN attcollation <> typcollation THEN ' COLLATE ' || attcollation::regcollation ELSE '' END, pg_get_expr(adbin, adrelid), attnotnull
-        FROM pg_attribute JOIN pg_type t ON t.oid = atttypid LEFT JOIN pg_attrdef ON (adrelid, adnum) = (attrelid, attnum)
-        WHERE attrelid = %d AND attnum > 0 AND NOT attisdropped AND attgenerated = '' AND %s ORDER BY attnum""";
+        SELECT format('%%L || CASE WHEN to_regtype(%%L) IS NULL OR %%s THEN ''text'' ELSE %%L END', quote_ident(attname) || ' ', type,
+            CASE typtype WHEN 'e' THEN format('NOT ARRAY(SELECT enumlabel FROM pg_enum WHERE enumtypid = to_regtype(%%L)) @> %%L', type,
+                ARRAY(SELECT enumlabel FROM pg_enum WHERE enumtypid = t.oid)) ELSE 'false' END,
+            type || CASE WHEN attcollation <> typcollation THEN ' COLLATE ' || attcollation::regcollation ELSE '' END)
+        FROM pg_attribute JOIN pg_type t ON t.oid = atttypid, format_type(atttypid, atttypmod) type
+        WHERE attrelid = %d AND attnum > 0 AND NOT attisdropped AND attgenerated = '' ORDER BY attnum""";
+
+    /** The copy has the rows of all partitions and children, so the strictest of them counts. So do the parents, through which users read the rows. */
+    private static final String PROTECTION = """
+        WITH RECURSIVE below (oid) AS (SELECT %1$s::oid UNION SELECT inhrelid FROM pg_inherits JOIN below ON inhparent = below.oid),
+        above (oid) AS (TABLE below UNION SELECT inhparent FROM pg_inherits JOIN above ON inhrelid = above.oid)
+        SELECT coalesce(bool_or(relrowsecurity), false), coalesce(bool_or(relrowsecurity AND relforcerowsecurity), false),
+            ARRAY(SELECT DISTINCT attname FROM pg_attribute WHERE attrelid IN (TABLE above) AND attnum > 0 AND attstattarget = 0)
+        FROM pg_class WHERE oid IN (TABLE above)""";
+
+    /**
+     * Today's table may be stricter than it was at the target. The copy gets no policies, which could call what is gone. pg_statistic is never
+     * encrypted, so the copy of an encrypted table has no statistics at all.
+     */
+    private static final String PROTECT = """
+        DECLARE
+            made CONSTANT regclass := %1$s; secured boolean; forced boolean; unsampled name[];
+        BEGIN
+            SELECT * INTO secured, forced, unsampled FROM (%2$s) today;
+            EXECUTE concat('ALTER TABLE ' || made || ' ' || nullif(concat_ws(', ',
+                CASE WHEN secured OR %3$s::boolean THEN 'ENABLE ROW LEVEL SECURITY' END,
+                CASE WHEN forced OR %4$s::boolean THEN 'FORCE ROW LEVEL SECURITY' END,
+                (SELECT string_agg(format('ALTER %%I SET STATISTICS 0', attname), ', ') FROM pg_attribute
+                 WHERE attrelid = made AND attnum > 0 AND (%6$b OR attname = ANY (unsampled || %5$s::name[])))), ''));
+        END""";
 
     /** Blocks. */
     static TableCopy of(PostgresConnection session, SourceTable source, TableExport.CopyName asked) {
@@ -43,7 +68,10 @@ record TableCopy(SourceTable source, String name, List<TableKey> key) {
         }
         List<TableKey> key = source.hasChildren() ? List.of() : TableKey.of(session, Long.toString(source.oid()));
         return new TableCopy(
-                source, name, key.stream().map(TableKey::name).allMatch(source.columns()::contains) ? key : List.of());
+                source,
+                name,
+                key.stream().map(TableKey::name).allMatch(source.columns()::contains) ? key : List.of(),
+                schema + "." + spelt(session, "tidemark_" + asked.name()));
     }
 
     private static String spelt(PostgresConnection session, String typed) {
@@ -70,11 +98,8 @@ record TableCopy(SourceTable source, String name, List<TableKey> key) {
 
     /** Returns the statements that make the empty table. */
     String definition(PostgresConnection session) {
-        List<String> parts = new ArrayList<>();
-        for (QueryResult.Row column : columns(session, "true")) {
-            parts.add(literal(value(column, 0) + " ") + " || CASE WHEN to_regtype(" + literal(value(column, 1))
-                    + ") IS NULL THEN 'text' ELSE " + literal(value(column, 1) + value(column, 2)) + " END");
-        }
+        List<String> parts = new ArrayList<>(awaitList(
+                session.rows(String.format(Locale.ROOT, COLUMNS, source.oid())).map(row -> value(row, 0))));
         if (!key.isEmpty()) {
             parts.add(
                     literal(key.stream().map(TableKey::name).collect(Collectors.joining(", ", "PRIMARY KEY (", ")"))));
@@ -88,41 +113,40 @@ record TableCopy(SourceTable source, String name, List<TableKey> key) {
                 + Privileges.clear(List.of(name));
     }
 
-    private List<QueryResult.Row> columns(PostgresConnection session, String condition) {
-        return awaitList(session.rows(String.format(Locale.ROOT, COLUMNS, source.oid(), condition)));
+    /**
+     * Returns the statement that hides the rows as the original does. It follows the rows, because the owner could not load them after it. Nobody sees
+     * or analyzes the table before the commit.
+     */
+    String protection(PostgresConnection session) {
+        QueryResult.Row then = protectionAtTarget(session);
+        String today = "(SELECT c.oid FROM pg_class c WHERE relnamespace = to_regnamespace("
+                + literal(ofSource(session, source, "relnamespace::regnamespace")) + ") AND relname = "
+                + literal(ofSource(session, source, "relname")) + ")";
+        return ScriptText.block(String.format(
+                Locale.ROOT,
+                PROTECT,
+                literal(name),
+                String.format(Locale.ROOT, PROTECTION, today),
+                literal(value(then, 0)),
+                literal(value(then, 1)),
+                literal(value(then, 2)),
+                source.isEncrypted()));
     }
 
-    /**
-     * Returns the statements that give today's table a dropped column with its values; empty if the copy has no key or no such column. Later rows get the
-     * default. No trigger fires, because it would change other columns.
-     */
-    Optional<String> columnBack(PostgresConnection session, String typed) {
-        String table = ofSource(session, source, "oid::regclass");
-        String named = StoredNames.spellings(session, typed).stream()
-                .map(SqlText::literal)
-                .collect(Collectors.joining(", ", "attname = ANY (ARRAY[", "]::name[])"));
-        return columns(session, named).stream()
-                .filter(column ->
-                        !key.isEmpty() && key.stream().map(TableKey::name).noneMatch(value(column, 0)::equals))
-                .findFirst()
-                .map(column -> {
-                    // The sequence of a serial column was dropped with it.
-                    Optional<String> byDefault =
-                            Optional.ofNullable(column.text(3)).filter(text -> !text.contains("nextval("));
-                    return "SET LOCAL session_replication_role = replica; ALTER TABLE " + table + " ADD COLUMN "
-                            + value(column, 0) + " "
-                            + value(column, 1) + value(column, 2)
-                            + byDefault
-                                    .map(text -> " DEFAULT " + text
-                                            + (value(column, 4).equals("t") ? " NOT NULL" : ""))
-                                    .orElse("")
-                            + "; UPDATE " + table + " t SET " + value(column, 0) + " = was." + value(column, 0)
-                            + " FROM " + name + " was WHERE "
-                            + key.stream()
-                                    .map(part -> "t." + part.name() + " "
-                                            + part.equality().replace("OPERATOR(pg_catalog.=)", "=") + " was."
-                                            + part.name())
-                                    .collect(Collectors.joining(" AND "));
-                });
+    private QueryResult.Row protectionAtTarget(PostgresConnection session) {
+        return await(session.query(String.format(Locale.ROOT, PROTECTION, source.oid())))
+                .single();
+    }
+
+    /** Returns a sentence for the report. */
+    String note(PostgresConnection session) {
+        QueryResult.Row then = protectionAtTarget(session);
+        String readers = value(then, 1).equals("t")
+                ? "forced row security without a policy, so its owner sees the rows only after ALTER TABLE … NO FORCE ROW LEVEL SECURITY"
+                : value(then, 0).equals("t")
+                        ? "row security without a policy, so only its owner sees the rows"
+                        : "no privileges but its owner's";
+        return "the copy " + name + " has the columns, the rows and the key, and " + readers
+                + ". Drop it when you are done";
     }
 }

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.rescue.scratch;
 
+import io.tidemark.pipeline.base.event.Plural;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.repository.json.Json;
 import io.tidemark.pipeline.search.names.RemovedObjects;
@@ -9,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -19,14 +21,16 @@ import org.jspecify.annotations.Nullable;
  * <p>The superuser reads tables with COPY, never with SELECT: the planner runs functions from a table's indexes and constraints, which are
  * the owner's code.
  *
- * @param loadAs the name under which the only table comes back; null for its own
+ * @param loadAs the name under which each table comes back; empty for their own
+ * @param condition null for all rows
  */
 public record TableExport(
         List<WantedName> tables,
         Format format,
         ExportOutput output,
         ScriptFrame.Conflicts conflicts,
-        @Nullable CopyName loadAs) {
+        List<CopyName> loadAs,
+        @Nullable RowCondition condition) {
 
     /** @param schema null for that of the table */
     public record CopyName(@Nullable String schema, String name) {}
@@ -65,16 +69,31 @@ public record TableExport(
      * What the printed commands need.
      *
      * @param columns those of the first table that the output has, quoted for SQL
-     * @param loadAs the name of the copy
+     * @param isGuarded whether they need {@link LoadGuard}
+     * @param loadAs the name of the first copy
+     * @param copies the names of all, if there are several
      * @param droppedColumn the one that the statement of {@code --before} has dropped
-     * @param update the statements that give that column its values from the copy
+     * @param update the statements that give today's tables their columns back from the copies
+     * @param copyNotes sentences about the copies and these statements
      */
     public record Load(
             @Json.Hidden List<String> columns,
             @Json.Hidden boolean hasKey,
+            @Json.Hidden boolean isGuarded,
             @Json.IfPresent @Nullable String loadAs,
+            @Json.IfPresent @Nullable List<String> copies,
             @Json.Hidden @Nullable String droppedColumn,
-            @Json.IfPresent @Nullable String update) {}
+            @Json.IfPresent @Nullable String update,
+            @Json.IfPresent @Nullable List<String> copyNotes) {}
+
+    /**
+     * The transaction before which the scratch server has stopped.
+     *
+     * @param removed what {@code --before} has found; null for other targets
+     * @param commit null if the target names no transaction, or the export does not need it
+     */
+    public record Accident(
+            @Nullable RemovedObjects removed, @Nullable NextCommit commit) {}
 
     /**
      * What belongs to the tables besides their rows.
@@ -93,17 +112,21 @@ public record TableExport(
             List<String> firingTriggers,
             List<String> forcedRowSecurity,
             @Json.Hidden boolean mergesChildren) {
-        /** Returns sentences for the report. */
-        public List<String> notes() {
+        /**
+         * Returns sentences for the report.
+         *
+         * @param maker names what makes the dependents
+         */
+        public List<String> notes(String maker) {
             List<String> notes = new ArrayList<>();
             if (largeObjects > 0) {
                 notes.add("the file also has the large objects of the rows: " + largeObjects);
             }
             if (!dependents.isEmpty()) {
-                notes.add("the file also brings back, if they are missing: " + String.join(", ", dependents));
+                notes.add(maker + " also brings back, if they are missing: " + String.join(", ", dependents));
             }
             if (!leftOut.isEmpty()) {
-                notes.add("the file does not bring back: " + String.join(", ", leftOut));
+                notes.add(maker + " does not bring back: " + String.join(", ", leftOut));
             }
             if (!firingTriggers.isEmpty()) {
                 notes.add("loading a CSV file fires the triggers " + String.join(", ", firingTriggers)
@@ -124,25 +147,33 @@ public record TableExport(
                     "a CSV file has the rows of one table, not of " + tables.size(),
                     "run the command for each, or use --format sql");
         }
-        if (loadAs != null && (tables.size() > 1 || format != Format.SQL)) {
+        loadAs = List.copyOf(loadAs);
+        if (!loadAs.isEmpty() && format != Format.SQL) {
             throw new UsageError(
-                    "--load-as makes one new table, so it takes one --table, and neither --data-only nor CSV",
-                    "run the command for each");
+                    "--load-as makes new tables, so it takes neither --data-only nor CSV", "leave one of them out");
         }
+        if (!loadAs.isEmpty() && loadAs.size() != tables.size()) {
+            throw new UsageError(
+                    "--load-as has " + Plural.of(loadAs.size(), "name") + " for " + Plural.of(tables.size(), "table"),
+                    "give one --load-as for each --table, in the same order");
+        }
+    }
+
+    /** Returns whether the export depends on what the next transaction does. */
+    public boolean needsCommit() {
+        return !loadAs.isEmpty() || (condition != null && format == Format.DATA_ONLY);
     }
 
     /** Returns whether the definitions come from pg_dump. */
     public boolean needsPgDump() {
-        return format == Format.SQL && loadAs == null;
+        return format == Format.SQL && loadAs.isEmpty();
     }
 
     /**
      * @param database where the tables are; null to look in all
-     * @param pgDump null unless it is {@linkplain #needsPgDump needed}
-     * @param accident what {@code --before} has found; null for other targets
+     * @param pgDump is asked only if definitions are needed
      */
-    public Exported run(
-            ScratchServer server, @Nullable String database, @Nullable Path pgDump, @Nullable RemovedObjects accident) {
+    public Exported run(ScratchServer server, @Nullable String database, Supplier<Path> pgDump, Accident accident) {
         SourceTable first =
                 SourceTable.find(server, database == null ? server.databases() : List.of(database), tables.get(0));
         List<SourceTable> all = Stream.concat(

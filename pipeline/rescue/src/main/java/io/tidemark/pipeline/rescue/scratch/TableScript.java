@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -53,17 +54,20 @@ final class TableScript {
         SELECT set_config('%s', concat_ws(', ', %s, nullif(btrim(:'tidemark_own_path'), '')), false) AS tidemark_unused \\gset
         """;
 
-    private static final String BEFORE_ROWS = """
-        -- Triggers and rules have had their effect when the rows were first written. The triggers of valid foreign keys stay enabled.
-        -- No table can be altered while deferred checks wait for it, so these are made first.
+    private static final String FIRING = """
         SELECT coalesce(string_agg(format('ALTER TABLE ONLY %%s DISABLE %%s;', relation::regclass, what), ' '), '') AS tidemark_disable,
             coalesce('SET CONSTRAINTS ALL IMMEDIATE; ' || string_agg(format('ALTER TABLE ONLY %%s ENABLE %%s %%s;', relation::regclass,
                 CASE mode WHEN 'A' THEN 'ALWAYS' WHEN 'R' THEN 'REPLICA' END, what), ' '), '') AS tidemark_enable
         FROM (
             SELECT tgrelid, format('TRIGGER %%I', tgname), tgenabled FROM pg_trigger WHERE NOT tgisinternal
                 OR current_setting('is_superuser') = 'on' AND tgconstraint IN (SELECT oid FROM pg_constraint WHERE NOT convalidated)
-            UNION ALL SELECT ev_class, format('RULE %%I', rulename), ev_enabled FROM pg_rewrite WHERE ev_type = '3') firing (relation, what, mode)
-        WHERE mode <> 'D' AND relation IN (SELECT coalesce(relid, named) FROM unnest(%s) named LEFT JOIN pg_partition_tree(named) ON true) \\gset
+            UNION ALL SELECT ev_class, format('RULE %%I', rulename), ev_enabled FROM pg_rewrite WHERE ev_type IN ('2', '3')) firing (relation, what, mode)
+        WHERE mode <> 'D' AND relation IN (SELECT coalesce(relid, named) FROM unnest(%s) named LEFT JOIN pg_partition_tree(named) ON true)""";
+
+    private static final String BEFORE_ROWS = """
+        -- Triggers and rules have had their effect when the rows were first written. The triggers of valid foreign keys stay enabled.
+        -- No table can be altered while deferred checks wait for it, so these are made first.
+        %s \\gset
         -- Old rows need not meet a constraint that is NOT VALID.
         %s:tidemark_drop
         %s:tidemark_disable
@@ -129,7 +133,7 @@ final class TableScript {
             RowLoad load, long rows, long digest, @Nullable Long lost) {}
 
     /** @param isEncrypted whether the script must keep rows out of unencrypted files */
-    record Choices(ScriptFrame.Conflicts conflicts, boolean isEncrypted, LargeObjects objects) {}
+    record Choices(ScriptFrame.Conflicts conflicts, boolean isEncrypted, LargeObjects objects, ChosenRows rows) {}
 
     /** @param tables with their schemas, both always in double quotes */
     TableScript(
@@ -166,11 +170,21 @@ final class TableScript {
         end();
     }
 
-    /** Writes a script that makes one table under another name. */
-    void writeCopy(TableCopy table) throws IOException {
+    /**
+     * Writes a script that makes tables under other names.
+     *
+     * @param back null if no columns are to come back from them
+     */
+    void writeCopies(List<TableCopy> copies, @Nullable ColumnsBack back, Supplier<PgDump> dump) throws IOException {
         begin();
-        append(table.definition(session));
+        for (TableCopy table : copies) {
+            append(table.definition(session));
+        }
         rows(copiedInto(), "");
+        for (TableCopy table : copies) {
+            append(table.protection(session));
+        }
+        append(back == null ? "" : back.definition(path(), dump));
         end();
     }
 
@@ -179,14 +193,14 @@ final class TableScript {
         Definitions definitions = Definitions.of(session, tables);
         OuterConstraints outer = OuterConstraints.of(session, tables);
         // An index that is built from rows sorts them in a temporary file, which pg_tde does not encrypt.
-        boolean keysFirst = choices.isEncrypted()
+        boolean keysFirst = LoadGuard.isNeeded(session)
                 || loads.stream().anyMatch(one -> one.load().isThroughParent());
         Definitions.Parts parts = definitions.arrange(
                 dump.schema("--section=pre-data", tables),
                 dump.schema("--section=post-data", tables),
                 keysFirst ? Definitions.Attach.BEFORE_ROWS : Definitions.Attach.AFTER_ROWS,
                 Privileges.of(session, tables),
-                dependents.script(session, dump, definitions));
+                dependents.script(session, () -> dump, definitions));
         begin();
         if (!awaitList(session.rows(String.format(Locale.ROOT, PARTITIONED, ScriptText.relations(tables))))
                 .isEmpty()) {
@@ -200,28 +214,29 @@ final class TableScript {
         end();
     }
 
+    /** Returns the search paths of the tables' owners as one. */
+    private String path() {
+        return loads.isEmpty()
+                ? "public"
+                : loads.stream().map(one -> one.load().path()).distinct().collect(Collectors.joining(", "));
+    }
+
     private void begin() throws IOException {
-        List<String> paths =
-                loads.stream().map(one -> one.load().path()).distinct().toList();
         append(String.format(Locale.ROOT, BEGIN, session.encoding().name())
                 + choices.conflicts().variable()
                 + ScriptFrame.variable("add_missing", "off")
-                + ScriptFrame.variable("work_mem", "1GB")
                 + ScriptFrame.UNFINISHED
                 + ScriptFrame.SETTINGS
-                + String.format(
-                        Locale.ROOT,
-                        SESSION,
-                        ScriptText.KEPT_PATH,
-                        literal(paths.isEmpty() ? "public" : String.join(", ", paths)))
+                + String.format(Locale.ROOT, SESSION, ScriptText.KEPT_PATH, literal(path()))
+                + (LoadGuard.isNeeded(session) ? LoadGuard.forScript(LoadGuard.WithoutPrivilege.WARN) : "")
                 + EnforcedEncryption.AT_THE_BEGINNING
                 + ScriptFrame.functions()
+                + Privileges.REQUIRE
                 + ScriptFrame.resource(TableScript.class, "load.sql")
                         .replace("@OF_ALL@", RowLoad.OF_ALL.replace("%s", "%2$s"))
-                        .replace("@OF_ROW@", RowLoad.OF_ROW.replace("%s", "%2$s"))
+                        .replace("@OF_ROW@", RowLoad.OF_ROW.replace("%s", "%2$s%4$s"))
                         .replace("@MODULUS@", Long.toString(RowLoad.MODULUS))
                         .replace("@KEY@", TableKey.query("t.relation"))
-                        .replace("@PRIVILEGES@", Privileges.DESCRIPTION)
                         .replace("@ENCODING@", session.encoding().name())
                         .replace("@ENFORCED@", EnforcedEncryption.IS_ON)
                         .replace("@ENCRYPTED@", Boolean.toString(choices.isEncrypted()))
@@ -234,7 +249,7 @@ final class TableScript {
         append(String.format(
                 Locale.ROOT,
                 BEFORE_ROWS,
-                relations,
+                firing(relations),
                 NotValidConstraints.variables(
                         "tidemark", "SELECT unnest(" + relations + ")", "current_setting('is_superuser') <> 'on'"),
                 ScriptText.PATH_FOR_ROWS));
@@ -247,6 +262,11 @@ final class TableScript {
         choices.objects().write(session, out);
         append(ScriptText.PATH_FOR_ROWS + checks + ":tidemark_enable\n" + addConstraints("tidemark")
                 + ScriptText.SAFE_PATH);
+    }
+
+    /** Returns a query for the statements that disable the triggers and rules of an array of tables, and that enable them again. */
+    static String firing(String relations) {
+        return String.format(Locale.ROOT, FIRING, relations);
     }
 
     static String addConstraints(String prefix) {
@@ -269,7 +289,12 @@ final class TableScript {
                 + ScriptText.pathBeginningWith(load.path())
                 + "COPY :tidemark_into" + load.columnList() + " FROM stdin;\n");
         for (String source : load.sources()) {
-            written += copy.copy(source + load.columnList(), "", RowCopy.Form.TEXT, out);
+            written += copy.copy(
+                    source + load.columnList(),
+                    "",
+                    RowCopy.Form.TEXT,
+                    choices.rows().inOrder(source),
+                    out);
         }
         append("\\.\n" + ScriptText.SAFE_PATH + CLOSE);
     }

@@ -8,6 +8,7 @@ import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.stage.DigestStage;
 import io.tidemark.pipeline.rescue.scratch.EnforcedEncryption;
 import io.tidemark.pipeline.rescue.scratch.EnumLabels;
+import io.tidemark.pipeline.rescue.scratch.LoadGuard;
 import io.tidemark.pipeline.rescue.scratch.NotValidConstraints;
 import io.tidemark.pipeline.rescue.scratch.RowSecurity;
 import io.tidemark.pipeline.rescue.scratch.ScriptFrame;
@@ -71,6 +72,7 @@ final class UndoScript implements AutoCloseable {
                 .replace("-- FINISHED\n", EnumLabels.BACK + ScriptFrame.FINISHED)
                 .replace("-- SETTINGS\n", ScriptFrame.SETTINGS)
                 .replace("-- ENFORCED ENCRYPTION\n", EnforcedEncryption.FOR_TRANSACTION)
+                .replace("-- TEMPORARY FILES\n", LoadGuard.forScript(LoadGuard.WithoutPrivilege.FAIL))
                 .replace("-- FUNCTIONS\n\n", functions)
                 .replace("-- ROW SECURITY\n", RowSecurity.guard(TABLES))
                 .replace("-- CONSTRAINTS\n", NotValidConstraints.variables("tidemark", TABLES, "false"))

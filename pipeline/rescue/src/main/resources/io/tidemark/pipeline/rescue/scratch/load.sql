@@ -1,12 +1,7 @@
--- pg_tde encrypts temporary tables, but no temporary files. Give -v work_mem=4GB if the script fails with "temp_file_limit".
-SET LOCAL tidemark.work_mem = :'work_mem'; SET LOCAL tidemark.add_missing = :'add_missing';
+SET LOCAL tidemark.add_missing = :'add_missing';
 DO $$
 BEGIN
     PERFORM set_config('tidemark.method', coalesce((SELECT amname FROM pg_am WHERE amname = 'tde_heap' AND (@ENCRYPTED@ OR @ENFORCED@)), 'heap'), true);
-    IF @ENCRYPTED@ THEN
-        PERFORM set_config(name, current_setting('tidemark.work_mem'), true) FROM unnest('{work_mem, maintenance_work_mem}'::text[]) name;
-        PERFORM set_config('temp_file_limit', '0', true) WHERE has_parameter_privilege('temp_file_limit', 'SET');
-    END IF;
     EXECUTE format('CREATE TEMP TABLE tidemark_result ("table" text, added bigint, present bigint, left_out bigint) USING %s;
         CREATE TEMP TABLE tidemark_conflict ("table" text, "row" text, conflict text) USING %1$s', current_setting('tidemark.method'));
 END $$;
@@ -23,13 +18,32 @@ BEGIN
     RETURN (SELECT * FROM pg_temp.tidemark_run(t.path, NULL, NULL));
 END $$;
 
+-- Returns the digest of some rows. The text of a regclass or regconfig depends on the search path. So the query sets the scratch server's
+-- path before it reads the first row, when the planner no longer needs the user's.
+CREATE FUNCTION pg_temp.tidemark_digest(t pg_temp.tidemark_load, rows text) RETURNS bigint LANGUAGE sql AS $$
+    SELECT pg_temp.tidemark_ask(t, $sql$SELECT @OF_ALL@ FROM $sql$ || rows || $sql$
+        AND (SELECT set_config('search_path', 'pg_catalog, pg_temp', true)) IS NOT NULL$sql$)
+$$;
+
 CREATE FUNCTION pg_temp.tidemark_staged(t pg_temp.tidemark_load) RETURNS bigint LANGUAGE sql AS $$
-    SELECT pg_temp.tidemark_ask(t, $sql$SELECT @OF_ALL@ FROM pg_temp.tidemark_stage t$sql$)
+    SELECT pg_temp.tidemark_digest(t, 'pg_temp.tidemark_stage t WHERE true')
 $$;
 
 -- Returns the digest of the rows that this transaction has added.
 CREATE FUNCTION pg_temp.tidemark_added(t pg_temp.tidemark_load) RETURNS bigint LANGUAGE sql AS $$
-    SELECT pg_temp.tidemark_ask(t, $sql$SELECT @OF_ALL@ FROM %1$s t WHERE t.xmin = %4$L$sql$, pg_current_xact_id()::xid::text)
+    SELECT pg_temp.tidemark_digest(t, '%1$s t WHERE t.xmin = ' || quote_literal(pg_current_xact_id()::xid))
+$$;
+
+-- The text of a row lacks the declarations of its xml values. This returns further expressions for a row, which have them.
+CREATE FUNCTION pg_temp.tidemark_xml(t pg_temp.tidemark_load, alias text) RETURNS text LANGUAGE sql AS $$
+    WITH RECURSIVE parts (expression, type, brackets) AS (
+        SELECT format('%s.%I', alias, attname) COLLATE "C", atttypid, '' FROM pg_attribute WHERE attrelid = t.relation AND quote_ident(attname) = ANY (t.columns)
+        UNION ALL SELECT within.* FROM parts JOIN pg_type y ON y.oid = type, LATERAL (
+            SELECT expression, typbasetype, brackets WHERE typbasetype <> 0
+            UNION ALL SELECT expression, typelem, '[]' WHERE typelem <> 0 AND brackets = ''
+            UNION ALL SELECT format('(%s).%I', expression, attname), atttypid, '' FROM pg_attribute
+            WHERE attrelid = typrelid AND attnum > 0 AND NOT attisdropped AND brackets = '') within)
+    SELECT coalesce(string_agg(format(', %s::text%s', expression, brackets), '' ORDER BY expression), '') FROM parts WHERE type = 'xml'::regtype
 $$;
 
 -- Returns where COPY puts the rows: into the table if it lacks them all, and otherwise into a stage. The lock keeps only other scripts out.
@@ -56,9 +70,9 @@ BEGIN
     IF key IS NOT NULL THEN
         PERFORM pg_temp.tidemark_ask(t, $sql$
             INSERT INTO pg_temp.tidemark_conflict SELECT %6$L, left(ROW(%5$s)::text, 200), 'its key exists with other values' FROM pg_temp.tidemark_stage t
-            WHERE EXISTS (SELECT FROM %1$s l WHERE %4$s AND ROW(%2$s)::text COLLATE "C" <> ROW(%3$s)::text OFFSET 0);
+            WHERE EXISTS (SELECT FROM %1$s l WHERE %4$s AND ROW(%2$s%7$s)::text COLLATE "C" <> ROW(%3$s%8$s)::text OFFSET 0);
             DELETE FROM pg_temp.tidemark_stage t WHERE EXISTS (SELECT FROM %1$s l WHERE %4$s OFFSET 0);
-            SELECT 0::bigint$sql$, matching, key, t.relation::text);
+            SELECT 0::bigint$sql$, matching, key, t.relation::text, pg_temp.tidemark_xml(t, 't'), pg_temp.tidemark_xml(t, 'l'));
         left_out := count(*) FROM pg_temp.tidemark_conflict WHERE "table" = t.relation::text;
     ELSIF @ENCRYPTED@ AND current_setting('temp_file_limit') <> '0' THEN
         RAISE insufficient_privilege USING MESSAGE = format('%s has no key, and to compare its rows could write unencrypted files; nothing was changed', t.relation),
@@ -70,7 +84,7 @@ BEGIN
                     SELECT place, digest, row_number() OVER (PARTITION BY digest) AS n
                     FROM (SELECT t.ctid AS place, @OF_ROW@ AS digest FROM pg_temp.tidemark_stage t) staged) numbered
                 JOIN (SELECT @OF_ROW@ AS digest, count(*) FROM %1$s t GROUP BY 1) present USING (digest) WHERE n <= count);
-            SELECT count(*) + (SELECT count(*) FROM pg_temp.tidemark_stage) FROM %1$s$sql$) - t.rows;
+            SELECT count(*) + (SELECT count(*) FROM pg_temp.tidemark_stage) FROM %1$s$sql$, pg_temp.tidemark_xml(t, 't')) - t.rows;
     END IF;
     EXECUTE 'SELECT count(*) FROM pg_temp.tidemark_stage' INTO missing;
     IF missing > 0 AND NOT current_setting('tidemark.add_missing')::boolean
@@ -104,16 +118,6 @@ BEGIN
             USING HINT = 'A column may have another type now, or the script is damaged. extract --load-as NAME brings the old table back beside this one.';
     END IF;
     INSERT INTO pg_temp.tidemark_result VALUES (t.relation, missing, t.rows - missing - left_out, left_out);
-END $$;
-
-CREATE FUNCTION pg_temp.tidemark_require_privileges(relation regclass, expected text) RETURNS void LANGUAGE plpgsql AS $$
-DECLARE
-    found constant text := (SELECT @PRIVILEGES@ FROM pg_class c WHERE oid = relation);
-BEGIN
-    IF found <> expected THEN
-        RAISE SQLSTATE 'TM002' USING MESSAGE = format('%s would get other privileges than it had; nothing was changed', relation),
-            DETAIL = format('It had: %s. It would get: %s.', expected, found);
-    END IF;
 END $$;
 
 CREATE FUNCTION pg_temp.tidemark_clean_up() RETURNS void LANGUAGE plpgsql AS $$

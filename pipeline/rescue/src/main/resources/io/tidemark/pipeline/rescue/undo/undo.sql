@@ -47,13 +47,8 @@ SET LOCAL session_replication_role = replica;
 -- ENFORCED ENCRYPTION
 SELECT @ENCRYPTED@ AS undo_encrypted \gset
 \if :undo_encrypted
--- pg_tde encrypts temporary tables, but no temporary files. Give -v work_mem=4GB if the script fails with "temp_file_limit".
-\if :{?work_mem}
-\else
-\set work_mem 1GB
-\endif
-SET LOCAL default_table_access_method = tde_heap; SET LOCAL temp_file_limit = 0; SET LOCAL work_mem = :'work_mem';
-SET LOCAL maintenance_work_mem = :'work_mem';
+SET LOCAL default_table_access_method = tde_heap;
+-- TEMPORARY FILES
 \endif
 
 -- The tables. The rows that could not be paired form one group in all tables with the same unpaired_group.

@@ -1,0 +1,61 @@
+package io.tidemark.pipeline.rescue.scratch;
+
+import io.tidemark.crypto.postgres.RelFileLocator;
+import io.tidemark.pipeline.base.failure.NotInThisVersion;
+import io.tidemark.pipeline.postgres.wal.WalRecord;
+import io.tidemark.pipeline.postgres.wal.rmgr.EndRecord;
+import io.tidemark.pipeline.postgres.wal.rmgr.XactData;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.stream.Collectors;
+
+/**
+ * What the commit record says about the transaction before which a scratch server has stopped. Pure.
+ *
+ * @param xids its own ID, and those of its subtransactions
+ * @param changedColumns the numbers of the columns that it adds, drops or alters
+ * @param droppedColumns those of them that it drops
+ * @param droppedFiles also those of the tables that it rewrites
+ */
+public record NextCommit(
+        long xid,
+        List<Long> xids,
+        Map<XactData.Table, SortedSet<Integer>> changedColumns,
+        Map<XactData.Table, SortedSet<Integer>> droppedColumns,
+        Set<XactData.Table> droppedRelations,
+        List<RelFileLocator> droppedFiles) {
+
+    /**
+     * Returns empty if the record is no commit.
+     *
+     * @param record lent
+     * @throws NotInThisVersion if the commit is too long to be read completely
+     */
+    public static Optional<NextCommit> of(WalRecord record) {
+        return EndRecord.commit(record).map(end -> {
+            if (!end.hasAllRemovals()) {
+                throw new NotInThisVersion(
+                        "transaction " + end.xid() + " removes too many objects to list them",
+                        "compare the old tables with today's in SQL");
+            }
+            return new NextCommit(
+                    end.xid(),
+                    end.xids(),
+                    XactData.changedColumns(record),
+                    XactData.droppedColumns(record),
+                    end.completion().droppedStatistics().stream()
+                            .filter(dropped -> dropped.kind() == XactData.Statistics.RELATION)
+                            .map(dropped -> new XactData.Table(dropped.database(), dropped.object()))
+                            .collect(Collectors.toSet()),
+                    end.completion().droppedRelations());
+        });
+    }
+
+    /** Returns the IDs as a constant of SQL. */
+    String xidArray() {
+        return xids.stream().map(String::valueOf).collect(Collectors.joining(",", "'{", "}'::pg_catalog.xid[]"));
+    }
+}
