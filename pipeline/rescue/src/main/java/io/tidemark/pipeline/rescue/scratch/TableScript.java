@@ -227,8 +227,8 @@ final class TableScript {
                 + ScriptFrame.variable("add_missing", "off")
                 + ScriptFrame.UNFINISHED
                 + ScriptFrame.SETTINGS
-                + String.format(Locale.ROOT, SESSION, ScriptText.KEPT_PATH, literal(path()))
                 + (LoadGuard.isNeeded(session) ? LoadGuard.forScript(LoadGuard.WithoutPrivilege.WARN) : "")
+                + String.format(Locale.ROOT, SESSION, ScriptText.KEPT_PATH, literal(path()))
                 + EnforcedEncryption.AT_THE_BEGINNING
                 + ScriptFrame.functions()
                 + Privileges.REQUIRE
