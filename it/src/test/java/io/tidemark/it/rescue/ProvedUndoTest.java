@@ -1,5 +1,6 @@
 package io.tidemark.it.rescue;
 
+import org.junit.jupiter.api.BeforeEach;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.it.cluster.Cluster;
@@ -29,6 +30,11 @@ final class ProvedUndoTest {
         bench = new UndoBench(environment, Cluster.of(environment));
         session = bench.newDatabase("shop", "UTF8");
         Cluster.execute(session, PgTde.UNENFORCED);
+    }
+
+    /** No test replays the WAL of the others. */
+    @BeforeEach
+    void backUp() {
         bench.cluster.backup(bench.server);
     }
 

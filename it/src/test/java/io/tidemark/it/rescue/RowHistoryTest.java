@@ -1,5 +1,6 @@
 package io.tidemark.it.rescue;
 
+import org.junit.jupiter.api.BeforeEach;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -34,6 +35,11 @@ final class RowHistoryTest {
         bench = new UndoBench(environment, Cluster.of(environment), Map.of("wal_compression", "pglz"), 1);
         session = bench.newDatabase("shop", "UTF8");
         Cluster.execute(session, PgTde.UNENFORCED);
+    }
+
+    /** No test replays the WAL of the others. */
+    @BeforeEach
+    void backUp() {
         bench.cluster.backup(bench.server);
     }
 

@@ -103,10 +103,12 @@ final class UndoBench implements AutoCloseable {
         return session;
     }
 
-    /** Runs a command that the product has printed. */
+    /** Runs a command that the product has printed. {@code extract} gets a process of its own, because it looks at its standard output. */
     Programs.Outcome shell(String command) {
         return environment
                 .programs()
+                .with(environment.warmJava())
+                .with(Map.of("WARM_JAVA_NOT_FOR", "extract"))
                 .run(
                         List.of("/bin/sh", "-c", "PATH=" + psql.getParent() + ":$PATH; " + command),
                         files,

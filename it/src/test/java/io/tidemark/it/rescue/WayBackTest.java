@@ -1,5 +1,6 @@
 package io.tidemark.it.rescue;
 
+import org.junit.jupiter.api.BeforeEach;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.it.cluster.Cluster;
@@ -24,6 +25,11 @@ final class WayBackTest {
     WayBackTest(TestEnvironment environment) throws SQLException {
         bench = new UndoBench(environment, Cluster.of(environment));
         session = bench.newDatabase("shop", "UTF8");
+    }
+
+    /** No test replays the WAL of the others. */
+    @BeforeEach
+    void backUp() {
         bench.cluster.backup(bench.server);
     }
 

@@ -71,6 +71,11 @@ final class DroppedColumns {
         return found;
     }
 
+    static Map<XactData.Table, SortedSet<Integer>> allIn(WalRecord record) {
+        requireAllHeld(record, "which columns the commit at " + record.start().lsn() + " drops");
+        return in(record);
+    }
+
     /** Returns null unless the message has the new name of a dropped column. */
     private static @Nullable Integer numberIn(ChangedRows.Message message, int ofTable) {
         return NEW_NAMES.get(Integer.rotateRight(message.hash() ^ ofTable, Byte.SIZE));
@@ -88,14 +93,17 @@ final class DroppedColumns {
             }
             before = message;
         }
+        requireAllHeld(record, "whether the commit at " + record.start().lsn() + " drops the column");
+        return false;
+    }
+
+    private static void requireAllHeld(WalRecord record, String question) {
         if (!ChangedRows.areAllHeld(record)) {
             throw new NotInThisVersion(
-                    "cannot tell whether the commit at " + record.start().lsn()
-                            + " drops the column: it changes more than " + LongEnd.MOST_ENTRIES
+                    "cannot tell " + question + ": it changes more than " + LongEnd.MOST_ENTRIES
                             + " entries of system catalogs",
                     "give a --time, or an --lsn with --exclusive");
         }
-        return false;
     }
 
     /** Bob Jenkins's lookup3, as PostgreSQL has it on a little-endian processor. */

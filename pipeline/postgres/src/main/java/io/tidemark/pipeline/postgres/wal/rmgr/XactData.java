@@ -40,6 +40,15 @@ public sealed interface XactData extends MainData {
         return DroppedColumns.include(record, database, table, column);
     }
 
+    /**
+     * Returns the same as {@link #droppedColumns}, if it is certain that there are no more.
+     *
+     * @throws NotInThisVersion if the commit has too many messages to tell
+     */
+    static Map<Table, SortedSet<Integer>> allDroppedColumns(WalRecord record) {
+        return DroppedColumns.allIn(record);
+    }
+
     /** Returns false only if the record commits no drop of a column. */
     static boolean mayDropColumns(WalRecord record) {
         return DroppedColumns.mayBeIn(record);
