@@ -182,7 +182,7 @@ final class DrawnPeriod {
                             "UPDATE @.item SET part = 1 - part" + one
                                     + "; UPDATE @.item SET price = 3 WHERE id > 500 AND id < 600";
                         case 3 ->
-                            "UPDATE @.item SET price = price + 1 WHERE id = 10; SAVEPOINT s; DELETE FROM @.item; ROLLBACK TO s";
+                            "UPDATE @.item SET price = price + 1 WHERE id = 10; SAVEPOINT s; DELETE FROM @.item WHERE id < 40; ROLLBACK TO s";
                         default -> "UPDATE @.item SET price = 0.1" + one;
                     });
             if (random.nextInt(oneIn) == 0) {

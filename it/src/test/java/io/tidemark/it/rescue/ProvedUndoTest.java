@@ -44,10 +44,11 @@ final class ProvedUndoTest {
         bench.close();
     }
 
+    /** The last columns have names that the undo's own queries use. */
     private List<String> create(String table, int rows) throws SQLException {
         Cluster.execute(
                 session,
-                "CREATE TABLE @ (id serial PRIMARY KEY, price integer, note text); INSERT INTO @ (price, note) SELECT i, 'n' || i FROM generate_series(1, %d) i"
+                "CREATE TABLE @ (id serial PRIMARY KEY, price integer, note text, n integer, r integer, t integer); INSERT INTO @ (price, note) SELECT i, 'n' || i FROM generate_series(1, %d) i"
                         .replace("@", table)
                         .formatted(rows));
         return UndoBench.rows(session, table);

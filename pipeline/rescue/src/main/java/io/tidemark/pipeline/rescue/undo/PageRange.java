@@ -30,14 +30,14 @@ record PageRange(int number, long rows, long digest, long[] listed) {
 
     /**
      * {@code age} is the only quick way from an {@code xid} to a number. It counts from the server's next ID, and has one value for the special IDs
-     * of old frozen rows.
+     * of old frozen rows. A column of the table would hide a name of ours that had no alias.
      */
     private static final String RANGES = """
-        SELECT n, CASE get_bit('\\x%2$s'::bytea, n) WHEN 1 THEN (
+        SELECT r.n, CASE get_bit('\\x%2$s'::bytea, r.n) WHEN 1 THEN (
             SELECT coalesce(encode(string_agg(tidsend(ctid) || xidsend(xmin), ''), 'hex'), '') %1$s) ELSE (
             SELECT count(*) || ' ' || coalesce(bit_xor(hashtidextended(ctid,
                 coalesce((nullif(age(xmin), 2147483647) - (SELECT age('3'::xid)::int8)) & 4294967295, -1))), 0) %1$s) END
-        FROM generate_series(0, %3$d) n""";
+        FROM generate_series(0, %3$d) r (n)""";
 
     static PageRange empty(int number) {
         return new PageRange(number, 0, 0, new long[0]);
@@ -86,7 +86,7 @@ record PageRange(int number, long rows, long digest, long[] listed) {
         String query = String.format(
                 Locale.ROOT,
                 RANGES,
-                "FROM ONLY " + table.name() + " t WHERE " + condition("n"),
+                "FROM ONLY " + table.name() + " t WHERE " + condition("r.n"),
                 HexFormat.of().formatHex(Arrays.copyOf(listed.toByteArray(), last / Byte.SIZE + 1)),
                 last);
         RowVersions.each(reader, query, row -> {
