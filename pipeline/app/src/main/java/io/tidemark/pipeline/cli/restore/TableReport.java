@@ -5,7 +5,6 @@ import io.tidemark.pipeline.base.event.Plural;
 import io.tidemark.pipeline.base.host.ShellWord;
 import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.postgres.SqlText;
-import io.tidemark.pipeline.rescue.scratch.LoadGuard;
 import io.tidemark.pipeline.rescue.scratch.TableExport;
 import io.tidemark.pipeline.restore.plan.LostState;
 import io.tidemark.pipeline.runtime.report.Printable;
@@ -92,9 +91,7 @@ record TableReport(TableExport.Exported done, ClusterSettings cluster) {
                 + SqlText.dollarQuoted("BEGIN IF EXISTS (TABLE " + table
                         + ") THEN RAISE $e$the table has rows and no key: use extract --data-only$e$; END IF; END");
         return Stream.of(
-                (done.load().isGuarded() ? LoadGuard.forCommand(LoadGuard.WithoutPrivilege.WARN) + " " : "")
-                        + TableExport.FOR_LOADING
-                        + (done.load().hasKey() ? "" : guard),
+                done.load().guard() + TableExport.FOR_LOADING + (done.load().hasKey() ? "" : guard),
                 "COPY " + table + (columns.isEmpty() ? "" : " (" + String.join(", ", columns) + ")")
                         + " FROM STDIN (FORMAT csv, HEADER, ENCODING "
                         + done.encoding().toLowerCase(Locale.ROOT) + ")");

@@ -55,7 +55,7 @@ public final class LoadGuard {
     }
 
     /** Returns statements for the beginning of a transaction, on one line and without single quotes. */
-    public static String forCommand(WithoutPrivilege without) {
+    static String forCommand(WithoutPrivilege without) {
         return statements(without, '"' + MEMORY + '"');
     }
 

@@ -69,7 +69,7 @@ public record TableExport(
      * What the printed commands need.
      *
      * @param columns those of the first table that the output has, quoted for SQL
-     * @param isGuarded whether they need {@link LoadGuard}
+     * @param guard the statements of {@link LoadGuard} for a COPY, with a blank after them; empty without pg_tde
      * @param loadAs the name of the first copy
      * @param copies the names of all, if there are several
      * @param droppedColumn the one that the statement of {@code --before} has dropped
@@ -79,7 +79,7 @@ public record TableExport(
     public record Load(
             @Json.Hidden List<String> columns,
             @Json.Hidden boolean hasKey,
-            @Json.Hidden boolean isGuarded,
+            @Json.Hidden String guard,
             @Json.IfPresent @Nullable String loadAs,
             @Json.IfPresent @Nullable List<String> copies,
             @Json.Hidden @Nullable String droppedColumn,
