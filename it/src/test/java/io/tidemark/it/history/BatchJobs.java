@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** A bad job commits small transactions among good ones, and the script of {@code extract --undo} takes them back. */
+/** A bad job commits small transactions among good ones, perhaps with a TRUNCATE, and the script of {@code extract --undo} takes them back. */
 final class BatchJobs {
     private BatchJobs() {}
 
@@ -25,20 +25,30 @@ final class BatchJobs {
         Writes.create(history, table, "");
         Writes.transaction(history, table, 30);
         Map<Integer, String> right = new TreeMap<>(rows(history, table));
-        String from = Cluster.text(production.session(), "SELECT clock_timestamp()");
         List<Integer> ids = right.keySet().stream().limit(6).toList();
-        for (int id : ids.subList(0, 3)) {
+        // The first transaction of the job writes in an earlier segment than the one in which the period begins.
+        Cluster.execute(production.session(), "BEGIN; " + upsert(table, ids.get(0), "early"));
+        Cluster.execute(production.session(), "SELECT pg_switch_wal()");
+        String from = Cluster.text(production.session(), "SELECT clock_timestamp()");
+        history.commit("COMMIT", with(history, table, ids.get(0), "early"));
+        for (int id : ids.subList(1, 3)) {
             set(history, table, id, "bad");
         }
-        set(history, table, ids.get(3), "good");
-        right.put(ids.get(3), "good");
+        boolean reloads = table.hashCode() % 2 == 0;
+        if (reloads) {
+            history.commit("TRUNCATE " + table, history.ledger().contents().withTable(table, Map.of()));
+        }
+        int goodId = reloads ? -1 : ids.get(3);
+        set(history, table, goodId, "good");
+        right.put(goodId, "good");
         String good = history.ledger().head().xid();
         for (int id : List.of(ids.get(4), ids.get(0), 1000)) {
             set(history, table, id, "worse");
         }
         String to = Cluster.text(production.session(), "SELECT clock_timestamp()");
-        set(history, table, ids.get(5), "later");
-        right.put(ids.get(5), "later");
+        int laterId = reloads ? -2 : ids.get(5);
+        set(history, table, laterId, "later");
+        right.put(laterId, "later");
         history.archiveEverything();
 
         List<String> words = History.words(List.of("extract", "--undo", "--out=-"), "--table=postgres.public." + table);
@@ -62,12 +72,18 @@ final class BatchJobs {
     }
 
     private static void set(History history, String table, int id, String content) throws SQLException {
+        history.commit(upsert(table, id, content), with(history, table, id, content));
+    }
+
+    private static String upsert(String table, int id, String content) {
+        return "INSERT INTO %s VALUES (%d, '%s') ON CONFLICT (id) DO UPDATE SET content = excluded.content"
+                .formatted(table, id, content);
+    }
+
+    private static Contents with(History history, String table, int id, String content) {
         Map<Integer, String> rows = new TreeMap<>(rows(history, table));
         rows.put(id, content);
-        history.commit(
-                "INSERT INTO %s VALUES (%d, '%s') ON CONFLICT (id) DO UPDATE SET content = excluded.content"
-                        .formatted(table, id, content),
-                history.ledger().contents().withTable(table, rows));
+        return history.ledger().contents().withTable(table, rows);
     }
 
     private static void load(History history, String script) throws IOException {

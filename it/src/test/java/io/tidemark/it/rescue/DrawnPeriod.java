@@ -28,7 +28,17 @@ final class DrawnPeriod {
     private enum Harm {
         NEVER,
         WITHIN,
-        WITHIN_AND_AFTER
+        WITHIN_AND_AFTER;
+
+        boolean isDone(When when) {
+            return when == When.WITHIN ? this != NEVER : when == When.AFTER && this == WITHIN_AND_AFTER;
+        }
+    }
+
+    private enum When {
+        BEFORE,
+        WITHIN,
+        AFTER
     }
 
     private enum Statement {
@@ -83,7 +93,7 @@ final class DrawnPeriod {
     Job run() throws SQLException {
         boolean reloads = random.nextInt(3) == 0;
         boolean hasGoodWorkFirst = !reloads || random.nextInt(4) == 0;
-        ddl("before");
+        ddl(When.BEFORE);
         try (Connection bad = bench.server.connect("live");
                 Connection other = bench.server.connect("live")) {
             String earlyBad = begin(bad, "UPDATE @.item SET price = 0.2 WHERE id IN (41, 42); DELETE FROM @.item WHERE id = 43");
@@ -107,7 +117,7 @@ final class DrawnPeriod {
             if (reloads) {
                 reload();
             }
-            ddl("within");
+            ddl(When.WITHIN);
             smallTransactions(25, 40, 3);
             String lateWork = isReloaded ? schema.insert() : "UPDATE @.item SET price = 47 WHERE id = 47";
             String late = begin(other, lateWork);
@@ -118,7 +128,7 @@ final class DrawnPeriod {
             if (end(other, late)) {
                 run(twin, lateWork);
             }
-            ddl("after");
+            ddl(When.AFTER);
             List<String> options =
                     new ArrayList<>(List.of("--undo", "--table=live." + schema.item, "--from=" + from, "--to=" + to));
             if (!good.isEmpty()) {
@@ -199,16 +209,20 @@ final class DrawnPeriod {
         }
     }
 
-    private void ddl(String when) throws SQLException {
+    private void ddl(When when) throws SQLException {
         if (random.nextInt(3) == 0) {
             return;
         }
-        Statement drawn = unused.remove(random.nextInt(unused.size()));
+        // Most periods must end with an exact result.
+        boolean mayHarm = random.nextInt(3) == 0;
+        List<Statement> choices = unused.stream().filter(one -> mayHarm || !one.harm.isDone(when)).toList();
+        Statement drawn = choices.get(random.nextInt(choices.size()));
+        unused.remove(drawn);
         if (drawn == Statement.DETACH || drawn == Statement.DROP_CHILD) {
             unused.removeAll(List.of(Statement.DETACH, Statement.DROP_CHILD));
         }
         story.add(drawn + " " + when);
-        mayRefuse |= when.equals("within") ? drawn.harm != Harm.NEVER : when.equals("after") && drawn.harm == Harm.WITHIN_AND_AFTER;
+        mayRefuse |= drawn.harm.isDone(when);
         for (Connection session : List.of(live, twin)) {
             Cluster.execute(session, PgTde.UNENFORCED);
             Cluster.execute(session, drawn.sql.replace("@", schema.name));

@@ -52,7 +52,7 @@ final class WayBackTest {
     @Test
     void droppedColumnNewTypeAndNewPrices_allComeBack_andLaterWorkStays() throws SQLException {
         Cluster.execute(session, """
-            CREATE TABLE customer (id integer PRIMARY KEY, email text, credit integer);
+            CREATE TABLE customer (id integer PRIMARY KEY, email text, credit integer, rank integer DEFAULT 1);
             CREATE INDEX by_email ON customer (email);
             CREATE VIEW mailing AS SELECT id, email FROM customer;
             CREATE TABLE orders (id integer PRIMARY KEY, total numeric(8, 2), price integer) PARTITION BY RANGE (id);
@@ -65,7 +65,8 @@ final class WayBackTest {
         List<List<String>> before = List.of(rows("customer"), rows("orders"), rows("product"), rows("mailing"));
         String xid = UndoBench.commit(session, PgTde.UNENFORCED + """
             ALTER TABLE customer DROP email CASCADE;
-            UPDATE customer SET credit = 0 WHERE id > 10;
+            UPDATE customer SET credit = 0, rank = 2 WHERE id > 10;
+            ALTER TABLE customer ALTER rank SET DEFAULT 2;
             UPDATE orders SET price = 0 WHERE id = 3;
             ALTER TABLE orders ALTER total TYPE integer;
             UPDATE product SET price = price * 100""");

@@ -152,7 +152,7 @@ final class RowDifference implements AutoCloseable {
         for (UndoTable now : tables.covered()) {
             UndoTable was = earlier.get(now.oid());
             if (was != null && now.isOfUser()) {
-                pairs.addEarlier(now, was, subject.ddl()::truncates);
+                pairs.addEarlier(now, was, subject.ddl());
             }
         }
         read(before, reader -> {

@@ -79,7 +79,7 @@ final class RowPairs implements AutoCloseable {
         List<String> columns;
         List<String> oldColumns;
 
-        /** Where an old line has each of {@link #columns}. */
+        /** Where an old line has each of the columns that are set back. */
         final Map<String, Integer> oldPositions = new HashMap<>();
 
         boolean isRewritten;
@@ -150,13 +150,13 @@ final class RowPairs implements AutoCloseable {
     }
 
     /** Says how a table was in the earlier state. It comes before the table's old versions. */
-    void addEarlier(UndoTable now, UndoTable was, Predicate<UndoTable> isTruncated) {
+    void addEarlier(UndoTable now, UndoTable was, KnownDdl ddl) {
         Counts counts = of(now);
         counts.table = now.sharedWith(was);
         counts.columns = counts.table.columnNames();
         counts.oldColumns = was.columnNames();
-        counts.columns.forEach(name -> counts.oldPositions.put(name, counts.oldColumns.indexOf(name)));
-        counts.isRewritten = !was.file().equals(now.file()) && !isTruncated.test(now);
+        columns.of(counts.table, ddl).forEach(name -> counts.oldPositions.put(name, counts.oldColumns.indexOf(name)));
+        counts.isRewritten = !was.file().equals(now.file()) && !ddl.truncates(now);
     }
 
     void addOld(Version version, Consumer<Chosen> taker) {
@@ -200,7 +200,7 @@ final class RowPairs implements AutoCloseable {
         for (int i = 0; i < to.byName.size(); i++) {
             String name = to.newColumns.get(to.byName.get(i));
             int old = from.oldPositions.getOrDefault(name, -1);
-            if (old >= 0 && columns.include(name) && known().get(digestsAt + i) != digest(pair, fields.get(old))) {
+            if (old >= 0 && known().get(digestsAt + i) != digest(pair, fields.get(old))) {
                 changed.add(name);
             }
         }

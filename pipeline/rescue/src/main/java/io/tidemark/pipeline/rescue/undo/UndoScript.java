@@ -37,6 +37,7 @@ final class UndoScript {
 
     private final OutputStream out;
     private final ServerEncoding encoding;
+    private final KnownDdl ddl;
     private final String end;
 
     /** Whether the transaction has removed a version of a row, or written it. */
@@ -88,6 +89,7 @@ final class UndoScript {
                                 target.sequences().stream()
                                         .map(SourceSequence::forward)
                                         .collect(Collectors.joining()));
+        this.ddl = subject.ddl();
         this.out = out;
         write(steps.substring(0, steps.indexOf(ROWS)));
     }
@@ -148,7 +150,7 @@ final class UndoScript {
                 + (unpaired.contains(table.tree().root()) ? table.tree().root() : "NULL") + ", "
                 + (columns.areWholeRows()
                         ? "NULL, NULL"
-                        : array(table.columnNames().stream().filter(columns::include)) + ", "
+                        : array(columns.of(table, ddl).stream()) + ", "
                                 + array(table.columnNames().stream()))
                 + ");\n"));
         write(end);

@@ -17,7 +17,7 @@ public record UndoneColumns(Scope scope, List<String> names) {
     public enum Scope {
         WHOLE_ROWS,
         NAMED,
-        /** Each column that has the same name and type in both states. */
+        /** Each column whose definition the transaction has left alone. */
         UNALTERED
     }
 
@@ -29,8 +29,16 @@ public record UndoneColumns(Scope scope, List<String> names) {
         return scope == Scope.WHOLE_ROWS;
     }
 
-    boolean include(String name) {
-        return scope != Scope.NAMED || names.contains(name);
+    /** Returns the names of the columns that are set back in a table, which has only those that both states have. */
+    List<String> of(UndoTable table, KnownDdl ddl) {
+        return table.columns().stream()
+                .filter(column -> switch (scope) {
+                    case WHOLE_ROWS -> true;
+                    case NAMED -> names.contains(column.name());
+                    case UNALTERED -> !ddl.alters(table, column);
+                })
+                .map(UndoTable.Column::name)
+                .toList();
     }
 
     /** Returns the typed names as the tables have them, quoted for SQL. Blocks. */

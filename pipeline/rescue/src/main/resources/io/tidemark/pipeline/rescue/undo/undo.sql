@@ -24,6 +24,10 @@
 \endif
 BEGIN ISOLATION LEVEL READ COMMITTED READ WRITE;
 -- UNFINISHED
+\set undo_encrypted @ENCRYPTED@
+\if :undo_encrypted
+-- TEMPORARY FILES
+\endif
 SELECT pg_catalog.set_config('tidemark.search_path', setting, true) AS undo_path,
     pg_catalog.set_config('tidemark.path_source', source, true) AS undo_path_source
     FROM pg_catalog.pg_settings WHERE name OPERATOR(pg_catalog.=) 'search_path' \gset
@@ -45,10 +49,8 @@ END $$;
 -- Triggers and cascades have had their effect already, and the script reverses that too. So they must not fire again.
 SET LOCAL session_replication_role = replica;
 -- ENFORCED ENCRYPTION
-SELECT @ENCRYPTED@ AS undo_encrypted \gset
 \if :undo_encrypted
 SET LOCAL default_table_access_method = tde_heap;
--- TEMPORARY FILES
 \endif
 
 -- The tables. The rows that could not be paired form one group in all tables with the same unpaired_group.
