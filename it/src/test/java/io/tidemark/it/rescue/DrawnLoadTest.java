@@ -229,7 +229,8 @@ final class DrawnLoadTest {
         inBoth("INSERT INTO @.other VALUES (3, 'ok')");
         String said = bench.goTheWayBack(bench.rescue(8, "--undo", "--xid=" + xid, "--out=" + seed + ".sql"));
 
-        assertThat(UndoBench.rows(live, schema.name + ".other")).isEqualTo(UndoBench.rows(twin, schema.name + ".other"));
+        assertThat(UndoBench.rows(live, schema.name + ".other"))
+                .isEqualTo(UndoBench.rows(twin, schema.name + ".other"));
         if (schema.hasKey && schema.shape != DrawnSchema.Shape.INHERITED) {
             run(live, "DROP TABLE @.item_before");
             requireTwin("true");
@@ -250,12 +251,15 @@ final class DrawnLoadTest {
         Programs.Outcome outcome =
                 bench.shell(bench.typed(job.options().toArray(String[]::new)) + " --out - | " + bench.psqlFor(LIVE));
 
-        assertThat(outcome.succeeded() || job.mayRefuse()).as("seed " + seed + ": " + outcome.said()).isTrue();
+        assertThat(outcome.succeeded() || job.mayRefuse())
+                .as("seed " + seed + ": " + outcome.said())
+                .isTrue();
         assertThat(outcome.errors()).doesNotContain("Exception");
         assertThat(state(LIVE, live))
                 .as("seed " + seed + ": " + outcome.said())
                 .containsExactlyElementsOf(outcome.succeeded() ? state(TWIN, twin) : spoilt);
-        System.out.println("period of seed " + seed + (outcome.succeeded() ? " was exact" : " was refused: " + outcome.errors()));
+        System.out.println(
+                "period of seed " + seed + (outcome.succeeded() ? " was exact" : " was refused: " + outcome.errors()));
     }
 
     private String before(String statement) {

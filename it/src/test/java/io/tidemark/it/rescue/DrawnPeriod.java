@@ -96,7 +96,8 @@ final class DrawnPeriod {
         ddl(When.BEFORE);
         try (Connection bad = bench.server.connect("live");
                 Connection other = bench.server.connect("live")) {
-            String earlyBad = begin(bad, "UPDATE @.item SET price = 0.2 WHERE id IN (41, 42); DELETE FROM @.item WHERE id = 43");
+            String earlyBad =
+                    begin(bad, "UPDATE @.item SET price = 0.2 WHERE id IN (41, 42); DELETE FROM @.item WHERE id = 43");
             String earlyGood = hasGoodWorkFirst ? begin(other, "UPDATE @.item SET price = 46 WHERE id = 46") : "";
             switchSometimes(1);
             if (random.nextInt(4) == 0) {
@@ -164,7 +165,8 @@ final class DrawnPeriod {
     }
 
     private void reload() throws SQLException {
-        String rows = "INSERT INTO @.item (id, part, n, name, price) SELECT i, i % 2, i, 'bad', 1 FROM generate_series(20, 70) i";
+        String rows =
+                "INSERT INTO @.item (id, part, n, name, price) SELECT i, i % 2, i, 'bad', 1 FROM generate_series(20, 70) i";
         if (random.nextBoolean()) {
             run(live, "TRUNCATE @.item; " + rows);
         } else {
@@ -215,7 +217,8 @@ final class DrawnPeriod {
         }
         // Most periods must end with an exact result.
         boolean mayHarm = random.nextInt(3) == 0;
-        List<Statement> choices = unused.stream().filter(one -> mayHarm || !one.harm.isDone(when)).toList();
+        List<Statement> choices =
+                unused.stream().filter(one -> mayHarm || !one.harm.isDone(when)).toList();
         Statement drawn = choices.get(random.nextInt(choices.size()));
         unused.remove(drawn);
         if (drawn == Statement.DETACH || drawn == Statement.DROP_CHILD) {

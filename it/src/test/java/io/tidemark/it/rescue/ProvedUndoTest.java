@@ -1,6 +1,5 @@
 package io.tidemark.it.rescue;
 
-import org.junit.jupiter.api.BeforeEach;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.it.cluster.Cluster;
@@ -15,6 +14,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -100,7 +100,8 @@ final class ProvedUndoTest {
         Cluster.execute(
                 session,
                 "CREATE TABLE visit (client integer PRIMARY KEY REFERENCES client); INSERT INTO visit VALUES (1), (2)");
-        UndoBench.commit(session, "UPDATE client SET price = 0; TRUNCATE client CASCADE; INSERT INTO client VALUES (2)");
+        UndoBench.commit(
+                session, "UPDATE client SET price = 0; TRUNCATE client CASCADE; INSERT INTO client VALUES (2)");
 
         bench.must(undo("--before=truncate client"));
 
@@ -122,7 +123,9 @@ final class ProvedUndoTest {
             Cluster.execute(session, "DELETE FROM item WHERE id = 200");
             String command = period("item", from);
 
-            assertThat(bench.cluster.run("wal", "find", "--table=item", "--from=" + from).output())
+            assertThat(bench.cluster
+                            .run("wal", "find", "--table=item", "--from=" + from)
+                            .output())
                     .containsPattern(xid + " +shop.public.item: 100 updated");
             assertThat(bench.must(bench.typed("--undo", "--before=update item", "--since=" + from, "--dry-run"))
                             .output())
@@ -133,7 +136,8 @@ final class ProvedUndoTest {
     }
 
     @Test
-    void transactionThatTheSearchCannotSee_makesTheProofRefuse(TestEnvironment environment) throws SQLException, IOException {
+    void transactionThatTheSearchCannotSee_makesTheProofRefuse(TestEnvironment environment)
+            throws SQLException, IOException {
         try (UndoBench own = new UndoBench(environment, Cluster.of(environment));
                 Connection quick = own.server.connect();
                 Connection slow = own.server.connect()) {

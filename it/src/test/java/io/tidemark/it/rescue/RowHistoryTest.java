@@ -1,6 +1,5 @@
 package io.tidemark.it.rescue;
 
-import org.junit.jupiter.api.BeforeEach;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -20,6 +19,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -61,7 +61,8 @@ final class RowHistoryTest {
     }
 
     private String period(String table, String from, String... more) throws SQLException {
-        List<String> options = new ArrayList<>(List.of("--undo", "--table=" + table, "--from=" + from, "--to=" + now()));
+        List<String> options =
+                new ArrayList<>(List.of("--undo", "--table=" + table, "--from=" + from, "--to=" + now()));
         options.addAll(List.of(more));
         return bench.typed(options.toArray(String[]::new));
     }
@@ -86,7 +87,8 @@ final class RowHistoryTest {
                 .containsPattern("email +c42@example.com -> a, \"b\"\n")
                 .containsPattern("credit +42 -> NULL\n")
                 .doesNotContain(" " + other + " ", "(43)");
-        assertThat(shown(period("customer", from, "--where=customer_id = 42", "--json")).replaceAll("\\s", ""))
+        assertThat(shown(period("customer", from, "--where=customer_id = 42", "--json"))
+                        .replaceAll("\\s", ""))
                 .contains("\"before\":{\"customer_id\":\"42\",\"email\":\"c42@example.com\",\"credit\":\"42\"}");
     }
 
@@ -107,11 +109,13 @@ final class RowHistoryTest {
         assertThat(shown(period("member", from)))
                 .containsPattern(bad + " +undo +shop.public.member: 1 updated +email +\\(20\\)")
                 .containsPattern(good + " +undo +shop.public.member: 1 updated +credit +\\(70\\)");
-        Programs.Outcome undone = bench.must(period("member", from, "--where=member.email IN ('none', 'c30@example.com')")
-                + " --out - | " + bench.psqlFor("shop"));
+        Programs.Outcome undone =
+                bench.must(period("member", from, "--where=member.email IN ('none', 'c30@example.com')") + " --out - | "
+                        + bench.psqlFor("shop"));
 
         assertThat(undone.output()).contains("is undone in these rows");
-        assertThat(Cluster.texts(session, "SELECT email FROM member WHERE email <> 'c' || customer_id || '@example.com'"))
+        assertThat(Cluster.texts(
+                        session, "SELECT email FROM member WHERE email <> 'c' || customer_id || '@example.com'"))
                 .containsExactly("new");
         assertThat(Cluster.text(session, "SELECT count(*) || ' ' || count(*) FILTER (WHERE credit = 0) FROM member"))
                 .isEqualTo("100 20");

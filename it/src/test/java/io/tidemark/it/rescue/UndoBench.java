@@ -190,8 +190,13 @@ final class UndoBench implements AutoCloseable {
         StringBuilder said = new StringBuilder();
         for (String line : refusal.errors().lines().toList()) {
             if (line.startsWith("  tidemark extract ")) {
-                String report = must(cluster.product().launcher() + line.substring("  tidemark".length())
-                                .replace(" --out -", line.contains("--undo") ? " --out -" : " --pg-dump " + pgDump + " --out -"))
+                String report = must(cluster.product().launcher()
+                                + line.substring("  tidemark".length())
+                                        .replace(
+                                                " --out -",
+                                                line.contains("--undo")
+                                                        ? " --out -"
+                                                        : " --pg-dump " + pgDump + " --out -"))
                         .said();
                 said.append(report);
                 Matcher then = Pattern.compile("(?m)^then +(.*)$").matcher(report);

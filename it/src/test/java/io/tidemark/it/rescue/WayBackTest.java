@@ -1,6 +1,5 @@
 package io.tidemark.it.rescue;
 
-import org.junit.jupiter.api.BeforeEach;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.it.cluster.Cluster;
@@ -11,6 +10,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -83,11 +83,15 @@ final class WayBackTest {
                         "dropped view shop.public.mailing",
                         "dropped index shop.public.by_email");
         Programs.Outcome refusal = refused(xid);
-        assertThat(refusal.errors()).containsOnlyOnce("--load-as customer_before").doesNotContain("early_before");
+        assertThat(refusal.errors())
+                .containsOnlyOnce("--load-as customer_before")
+                .doesNotContain("early_before");
         bench.goTheWayBack(refusal);
 
-        assertThat(Cluster.text(session, "DELETE FROM product WHERE id = 51 RETURNING price")).isEqualTo("51");
-        assertThat(List.of(rows("customer"), rows("orders"), rows("product"), rows("mailing"))).isEqualTo(before);
+        assertThat(Cluster.text(session, "DELETE FROM product WHERE id = 51 RETURNING price"))
+                .isEqualTo("51");
+        assertThat(List.of(rows("customer"), rows("orders"), rows("product"), rows("mailing")))
+                .isEqualTo(before);
         assertThat(Cluster.text(session, "SELECT to_regclass('by_email')")).isEqualTo("by_email");
     }
 

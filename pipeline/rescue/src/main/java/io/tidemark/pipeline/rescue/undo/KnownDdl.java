@@ -54,7 +54,8 @@ public final class KnownDdl {
     }
 
     boolean alters(UndoTable table, UndoTable.Column column) {
-        return with(table, Ddl.Action.COLUMNS_CHANGED).anyMatch(one -> one.ddl().columns().contains(column.number()));
+        return with(table, Ddl.Action.COLUMNS_CHANGED)
+                .anyMatch(one -> one.ddl().columns().contains(column.number()));
     }
 
     boolean rewrites(UndoTable table) {

@@ -150,8 +150,7 @@ final class UndoScript {
                 + (unpaired.contains(table.tree().root()) ? table.tree().root() : "NULL") + ", "
                 + (columns.areWholeRows()
                         ? "NULL, NULL"
-                        : array(columns.of(table, ddl).stream()) + ", "
-                                + array(table.columnNames().stream()))
+                        : array(columns.of(table, ddl).stream()) + ", " + array(table.columnNames().stream()))
                 + ");\n"));
         write(end);
     }

@@ -54,7 +54,11 @@ final class MigrationTest {
             String actions, String altered, String dropped, String undone, String inColumns, int rest) {
         Migration migration = Migration.of(7, ddl(actions), ROWS);
 
-        assertThat(Stream.of(migration.altered(), migration.dropped(), migration.withRows(), migration.alteredWithRows())
+        assertThat(Stream.of(
+                                migration.altered(),
+                                migration.dropped(),
+                                migration.withRows(),
+                                migration.alteredWithRows())
                         .map(tables -> tables.stream().map(WantedName::name).reduce("", String::concat)))
                 .containsExactly(altered, dropped, undone, inColumns);
         assertThat(migration.rest()).hasSize(rest);
@@ -70,7 +74,8 @@ final class MigrationTest {
         RENAMED;         true;  true;  true
         DROPPED;         true;  true;  true
         """)
-    void ddl_isRefusedWithoutARecovery_onlyIfThatIsCertain(String action, boolean ofAll, boolean ofA, boolean ofColumns) {
+    void ddl_isRefusedWithoutARecovery_onlyIfThatIsCertain(
+            String action, boolean ofAll, boolean ofA, boolean ofColumns) {
         List<WantedName> a = List.of(WantedName.ofRelation("a", null));
         List<WantedName> b = List.of(WantedName.ofRelation("b", null));
 
