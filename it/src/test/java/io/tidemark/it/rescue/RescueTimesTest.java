@@ -9,6 +9,7 @@ import io.tidemark.it.cluster.TestEnvironment;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -50,11 +51,47 @@ final class RescueTimesTest {
         }
     }
 
-    private static long undo(UndoBench bench, Connection session, String... which) throws SQLException {
-        String command = bench.typed(which) + " --undo --table shop.public.item --out - | " + bench.psqlFor("shop");
+    /** {@code -Dtidemark.older=LAUNCHER} names the launcher of 2.0.0, whose undo has no proof. */
+    @Test
+    void undoOf1000RowsIn2Gigabytes_besideThatWithoutAProof(TestEnvironment environment) throws SQLException {
+        String older = System.getProperty("tidemark.older");
+        assumeTrue(older != null, "needs: -Dtidemark.older");
+        try (UndoBench bench = new UndoBench(environment, Cluster.of(environment), 64);
+                Connection session = bench.newDatabase("shop", "UTF8")) {
+            Cluster.execute(session, """
+                CREATE TABLE item AS SELECT i AS id, i AS price, md5(i::text) AS name, repeat('x', 60) AS note FROM generate_series(1, 15000000) i;
+                ALTER TABLE item ADD PRIMARY KEY (id)""");
+            Cluster.execute(session, "VACUUM item");
+            Cluster.archiveEverything(session);
+            bench.cluster.backup(bench.server);
+            System.out.println("the table has " + Cluster.text(session, "SELECT pg_table_size('item')") + " bytes");
+            for (int step : List.of(1, 15_000)) {
+                String ids = "id IN (SELECT i * " + step + " FROM generate_series(1, 1000) i)";
+                String xid = UndoBench.commit(session, "UPDATE item SET price = 0 WHERE " + ids);
+                String command =
+                        bench.typed("--undo", "--xid=" + xid, "--database=shop", "--out=-") + " | cat >undo.sql";
+                for (int round = 0; round < ROUNDS; round++) {
+                    long without = millis(bench, command.replaceFirst("^\\S+", older));
+                    long with = millis(bench, command);
+                    System.out.println(
+                            "rows " + step + " apart: " + with + " ms, and " + without + " ms without a proof");
+                }
+                assertThat(bench.psqlIn("shop", "undo.sql").output()).contains("is undone");
+                assertThat(Cluster.text(session, "SELECT count(*) FROM item WHERE price = id AND " + ids))
+                        .isEqualTo("1000");
+            }
+        }
+    }
+
+    private static long millis(UndoBench bench, String command) {
         long began = System.nanoTime();
         bench.must(command);
-        long took = Duration.ofNanos(System.nanoTime() - began).toMillis();
+        return Duration.ofNanos(System.nanoTime() - began).toMillis();
+    }
+
+    private static long undo(UndoBench bench, Connection session, String... which) throws SQLException {
+        String command = bench.typed(which) + " --undo --table shop.public.item --out - | " + bench.psqlFor("shop");
+        long took = millis(bench, command);
         assertThat(Cluster.text(session, "SELECT count(*) FROM item WHERE price = id"))
                 .isEqualTo("10000");
         return took;

@@ -15,6 +15,7 @@ import io.tidemark.pipeline.repository.catalog.Repository;
 import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.log.ArchivedLog;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.repository.catalog.recovery.ParallelTimelines;
 import io.tidemark.pipeline.repository.catalog.recovery.TimelinesInUse;
 import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
@@ -31,6 +32,7 @@ import io.tidemark.pipeline.search.names.DropSearch;
 import io.tidemark.pipeline.search.names.RemovedObjects;
 import io.tidemark.pipeline.search.rows.RowSearch;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -114,7 +116,11 @@ public final class TurningPointSearch {
     public static UndonePeriod.Found find(
             Repository repository, List<SystemIdentifier> systems, Along asked, UndonePeriod period, Scheduler cpu) {
         TurningPointSearch search = in(repository, systems.isEmpty() ? null : systems.get(0), asked, cpu);
-        UndonePeriod.Found found = period.find(search.log, search.path, search.rows, search.end);
+        Header oldest = search.inventory.keptBackups().stream()
+                .filter(search.path::contains)
+                .min(Comparator.comparing(backup -> backup.stop().lsn()))
+                .orElse(null);
+        UndonePeriod.Found found = period.find(search.log, search.path, search.rows, search.end, oldest);
         search.requireOneBranchFrom(found.commits().first());
         return found;
     }

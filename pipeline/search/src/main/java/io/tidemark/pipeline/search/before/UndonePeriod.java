@@ -5,6 +5,7 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.log.ArchivedLog;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.repository.catalog.text.TargetTime;
 import io.tidemark.pipeline.search.find.ArchivedPath;
 import io.tidemark.pipeline.search.find.SearchEnd;
@@ -71,11 +72,23 @@ public record UndonePeriod(List<WantedName> tables, TimeWindow window, Set<Long>
         leftOut = Set.copyOf(leftOut);
     }
 
-    /** Fails with {@link StatementAbsent} if there is nothing to undo, and refuses a period whose DDL no script can reverse. */
-    Found find(ArchivedLog log, ArchivedPath path, RowSearch rows, SearchEnd end) {
+    /**
+     * Fails with {@link StatementAbsent} if there is nothing to undo, and refuses a period whose DDL no script can reverse.
+     *
+     * @param oldest the first backup on the path; null if there is none
+     */
+    Found find(ArchivedLog log, ArchivedPath path, RowSearch rows, SearchEnd end, @Nullable Header oldest) {
         WindowSearch search = new WindowSearch(log, path, window);
         // Without a commit, the search still says whether WAL is missing.
         WindowSearch.Commits ends = search.commits().orElse(new WindowSearch.Commits(Lsn.INVALID, Lsn.INVALID));
+        if (oldest != null
+                && ends.first().isValid()
+                && ends.first().isBefore(oldest.stop().lsn())) {
+            throw new RefusedForSafety(
+                    "the period begins before the recovery window, so the rows at its start are not known",
+                    "the oldest backup has ended at "
+                            + TargetTime.setting(oldest.stop().time()) + "; give --from that time or a later one");
+        }
         List<CommittedRows> all = commits(search, ends, rows);
         requireNoDdl(all);
         List<CommittedRows> changing = all.stream()
@@ -169,7 +182,7 @@ public record UndonePeriod(List<WantedName> tables, TimeWindow window, Set<Long>
         return new RefusedForSafety(
                 "the period cannot be undone, because it has DDL on these tables",
                 statements,
-                "choose a period after or before that transaction, whose time `tidemark wal find --xid N` shows. For the transaction itself, --undo --xid N prints the way back");
+                "choose a period after or before that transaction, whose time `tidemark wal find --xid N` shows. If it has changed only a partition, name the others with --table. For the transaction itself, --undo --xid N prints the way back");
     }
 
     /** The rows that such a transaction has left are in neither state, so a script could not keep them. */

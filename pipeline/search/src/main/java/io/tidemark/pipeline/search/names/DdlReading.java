@@ -39,14 +39,14 @@ public final class DdlReading {
 
     /** Returns the relations of which a commit removes a file. Never blocks. */
     public Set<Id> losingFiles(Lsn commit) {
-        Set<Id> tables = new LinkedHashSet<>();
         Removal removal = removals.get(commit);
-        for (long file : removal == null ? List.<Long>of() : removal.files()) {
-            versions.files()
-                    .getOrDefault(new Id(removal.database(), file), List.of())
-                    .forEach(version -> tables.add(new Id(removal.database(), version.table())));
+        if (removal == null) {
+            return Set.of();
         }
-        return tables;
+        return removal.files().stream()
+                .flatMap(file -> versions.files().getOrDefault(new Id(removal.database(), file), List.of()).stream())
+                .map(version -> new Id(removal.database(), version.table()))
+                .collect(Collectors.toSet());
     }
 
     /** Returns where the commits begin that rename one of some relations. Blocks. */
