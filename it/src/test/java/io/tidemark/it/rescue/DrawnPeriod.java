@@ -92,12 +92,16 @@ final class DrawnPeriod {
 
     Job run() throws SQLException {
         boolean reloads = random.nextInt(3) == 0;
-        boolean hasGoodWorkFirst = !reloads || random.nextInt(4) == 0;
+        boolean beginsWithReload = reloads && random.nextBoolean();
+        boolean hasGoodWorkFirst = !reloads || (!beginsWithReload && random.nextInt(3) == 0);
         ddl(When.BEFORE);
         try (Connection bad = bench.server.connect("live");
                 Connection other = bench.server.connect("live")) {
-            String earlyBad =
-                    begin(bad, "UPDATE @.item SET price = 0.2 WHERE id IN (41, 42); DELETE FROM @.item WHERE id = 43");
+            String earlyBad = beginsWithReload
+                    ? ""
+                    : begin(
+                            bad,
+                            "UPDATE @.item SET price = 0.2 WHERE id IN (41, 42); DELETE FROM @.item WHERE id = 43");
             String earlyGood = hasGoodWorkFirst ? begin(other, "UPDATE @.item SET price = 46 WHERE id = 46") : "";
             switchSometimes(1);
             if (random.nextInt(4) == 0) {
@@ -109,7 +113,7 @@ final class DrawnPeriod {
             switchSometimes(1);
 
             String from = Cluster.text(live, "SELECT clock_timestamp()");
-            smallTransactions(10, 25, hasGoodWorkFirst ? 3 : Integer.MAX_VALUE);
+            smallTransactions(10, beginsWithReload ? 10 : 25, hasGoodWorkFirst ? 3 : Integer.MAX_VALUE);
             end(bad, earlyBad);
             if (end(other, earlyGood)) {
                 good.add(earlyGood);

@@ -192,4 +192,52 @@ final class RowHistoryTest {
 
         assertThat(shown(period("wide", from)).replaceAll(" +", " ")).contains(expected);
     }
+
+    @Test
+    void conditionOnAnUnloggedTable_isRefused() throws SQLException {
+        create("visitor");
+        Cluster.execute(session, "CREATE UNLOGGED TABLE spared AS SELECT 1 AS id");
+        String xid = UndoBench.commit(session, "DELETE FROM visitor WHERE customer_id < 9");
+
+        assertThat(bench.extract(
+                                2,
+                                "--undo",
+                                "--xid=" + xid,
+                                "--where=customer_id NOT IN (TABLE spared)",
+                                "--out=visitor.sql")
+                        .errors())
+                .contains("--where reads public.spared");
+    }
+
+    @Test
+    void singleColumn_thatFollowsOrIsComputedFromAnother_isRefused() throws SQLException {
+        Cluster.execute(session, """
+            CREATE TABLE team (id integer PRIMARY KEY, code text UNIQUE, loud text GENERATED ALWAYS AS (upper(code)) STORED);
+            CREATE TABLE player (id integer PRIMARY KEY, team text REFERENCES team (code) ON UPDATE CASCADE);
+            INSERT INTO team VALUES (1, 'a'), (2, 'b'); INSERT INTO player VALUES (1, 'a')""");
+        String xid = UndoBench.commit(
+                session, "UPDATE team SET code = 'c' WHERE id = 1; UPDATE team SET code = 'a' WHERE id = 2");
+
+        assertThat(bench.extract(8, "--undo", "--xid=" + xid, "--column=team", "--out=team.sql")
+                        .errors())
+                .contains("public.player.team has followed the key of public.team");
+        assertThat(bench.extract(2, "--undo", "--xid=" + xid, "--column=loud", "--out=team.sql")
+                        .errors())
+                .contains("public.team.loud is a generated column");
+    }
+
+    @Test
+    void tableThatOneTransactionTruncatesTwice_comesBack() throws SQLException {
+        create("staged");
+        String from = now();
+        UndoBench.commit(
+                session,
+                PgTde.UNENFORCED
+                        + "TRUNCATE staged; INSERT INTO staged SELECT generate_series(1, 7); TRUNCATE staged; INSERT INTO staged VALUES (3), (500)");
+
+        bench.must(period("staged", from) + " --out - | " + bench.psqlFor("shop"));
+
+        assertThat(Cluster.text(session, "SELECT count(*) || ' ' || sum(credit) FROM staged"))
+                .isEqualTo("100 5050");
+    }
 }

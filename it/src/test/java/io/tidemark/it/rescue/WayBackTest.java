@@ -1,6 +1,7 @@
 package io.tidemark.it.rescue;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.PgTde;
@@ -79,9 +80,10 @@ final class WayBackTest {
                 .contains(
                         "shop.public.product: 50 updated",
                         "dropped column 2 of table shop.public.customer",
-                        "altered column 2 of partitioned table shop.public.orders",
                         "dropped view shop.public.mailing",
-                        "dropped index shop.public.by_email");
+                        "dropped index shop.public.by_email")
+                // PostgreSQL 18.7 also gives the columns after a retyped one a new pg_attver.
+                .containsPattern("altered (column 2|columns 2, 3) of partitioned table shop.public.orders");
         Programs.Outcome refusal = refused(xid);
         assertThat(refusal.errors())
                 .containsOnlyOnce("--load-as customer_before")
@@ -115,5 +117,58 @@ final class WayBackTest {
                         "does not reverse that it renamed table shop.public.named to shop.public.renamed",
                         "does not reverse that it changed rows of shop.public.renamed: 1 deleted",
                         "does not reverse that it changed functions");
+    }
+
+    @Test
+    void valuesOfAColumnWithANewDefault_comeBack_alsoInRowsThatLaterWorkHasWritten() throws SQLException {
+        Cluster.execute(session, """
+            CREATE TABLE item (id integer PRIMARY KEY, note text, price integer, stock integer, sold integer, seen timestamp);
+            INSERT INTO item SELECT i, 'n' || i, i, i, 0, '2026-01-01 12:00' FROM generate_series(1, 9) i;
+            CREATE TABLE plain (id integer PRIMARY KEY, note text, size integer); INSERT INTO plain VALUES (1, 'n', 1)""");
+        List<List<String>> before = List.of(rows("item"), rows("plain"));
+        String xid = UndoBench.commit(session, PgTde.UNENFORCED + """
+            SET LOCAL timezone = UTC;
+            ALTER TABLE item DROP note, ALTER price SET DEFAULT 0, ALTER seen TYPE timestamptz;
+            UPDATE item SET price = 0 WHERE id < 6;
+            UPDATE item SET stock = 0 WHERE id BETWEEN 2 AND 4;
+            UPDATE plain SET note = 'gone'; ALTER TABLE plain DROP note""");
+        Cluster.execute(session, "UPDATE item SET sold = 1; ALTER DATABASE shop SET timezone = 'Asia/Tokyo'");
+
+        String said = bench.goTheWayBack(refused(xid));
+
+        assertThat(Cluster.text(session, "SELECT sum(sold) FROM item")).isEqualTo("9");
+        Cluster.execute(session, "UPDATE item SET sold = 0; ALTER DATABASE shop RESET timezone");
+        assertThat(List.of(rows("item"), rows("plain"))).isEqualTo(before);
+        assertThat(said).doesNotContain("pg_attver");
+        assertThat(bench.must(bench.typed("--undo", "--xid=" + xid, "--table=plain", "--column=*") + " --out - | "
+                                + bench.psqlFor("shop"))
+                        .output())
+                .contains("already as they were");
+    }
+
+    @Test
+    void droppedColumn_waitsUntilTheKeysAreBack() throws SQLException {
+        Cluster.execute(session, """
+            CREATE TABLE account (id integer PRIMARY KEY, secret text, owner text);
+            INSERT INTO account SELECT i, 's' || i, 'o' || i FROM generate_series(1, 9) i""");
+        List<String> before = rows("account");
+        String xid = UndoBench.commit(
+                session,
+                "UPDATE account SET id = -id; UPDATE account SET id = 1 - id; ALTER TABLE account DROP secret");
+        bench.must(bench.typed(
+                        "--xid=" + xid, "--exclusive", "--table=account", "--database=shop", "--load-as=account_before")
+                + " --out - | " + bench.psqlFor("shop"));
+        String call = "SET temp_file_limit = 0; CALL public.tidemark_account_before()";
+
+        assertThatThrownBy(() -> Cluster.execute(session, call))
+                .hasMessageContaining("may have updated keys of public.account")
+                .hasMessageContaining("--undo --xid " + xid + " --table public.account --column '*'");
+        bench.must(bench.typed("--undo", "--xid=" + xid, "--table=public.account", "--column=*") + " --out - | "
+                + bench.psqlFor("shop"));
+        Cluster.execute(
+                session,
+                "SET tidemark.keys_are_old = on; " + call + "; RESET temp_file_limit; RESET tidemark.keys_are_old");
+
+        assertThat(rows("account")).isEqualTo(before);
     }
 }

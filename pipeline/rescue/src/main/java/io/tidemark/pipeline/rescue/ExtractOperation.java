@@ -139,12 +139,19 @@ public record ExtractOperation(
                         NextCommit.of(record).ifPresent(found::add);
                     }
                 }));
+                found.replaceAll(
+                        commit -> commit.changedColumns().isEmpty() ? commit : withRekeyed(commit, plan, stop));
             }
         } catch (TidemarkException | StoreException unknown) {
             audience.remark(
                     "it is not known which columns and rows the transaction has changed: " + unknown.getMessage());
         }
         return found.isEmpty() ? null : found.get(0);
+    }
+
+    private static NextCommit withRekeyed(NextCommit commit, RestorePlan plan, Lsn position) {
+        LoggedTransaction transaction = LoggedTransaction.find(plan, commit.xid(), position);
+        return transaction.isComplete() ? commit.withRekeyed(transaction.rekeyed()) : commit;
     }
 
     /** The file is written already, so a failure here is only a remark. */

@@ -8,7 +8,6 @@ import io.tidemark.pipeline.postgres.wal.encoding.ServerEncoding;
 import io.tidemark.pipeline.rescue.RefusalHints;
 import io.tidemark.pipeline.rescue.undo.Migration;
 import io.tidemark.pipeline.search.before.ArchiveWait;
-import io.tidemark.pipeline.search.names.SqlIdentifiers;
 import io.tidemark.pipeline.search.names.WantedName;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -73,21 +72,18 @@ record OtherWays(
     @Override
     public List<String> wayBack(Migration migration) {
         List<String> lines = new ArrayList<>();
-        if (!migration.dropped().isEmpty()) {
-            lines.add("# bring back the dropped tables");
-            lines.add(pipe(migration, tables(migration.dropped(), "--exclusive"), TableReport::psql));
-        }
         if (!migration.altered().isEmpty()) {
             List<String> options = new ArrayList<>(List.of("--exclusive"));
-            migration
-                    .altered()
-                    .forEach(table -> options.addAll(List.of(
-                            "--table",
-                            table.toString(),
-                            "--load-as",
-                            SqlIdentifiers.quote(copyOf(
-                                    String.valueOf(table.name()),
-                                    "table" + migration.altered().indexOf(table))))));
+            for (WantedName table : migration.altered()) {
+                String copy = copyOf(
+                        String.valueOf(table.name()),
+                        "table" + migration.altered().indexOf(table));
+                options.addAll(List.of(
+                        "--table",
+                        table.toString(),
+                        "--load-as",
+                        new WantedName(table.what(), null, null, copy).toString()));
+            }
             lines.add("# load the old tables beside today's, and then run the command that this one prints");
             lines.add(pipe(migration, options, TableReport::psql));
         }
@@ -101,6 +97,11 @@ record OtherWays(
                     migration,
                     tables(migration.alteredWithRows(), "--undo", "--column", UndoOptions.UNALTERED_COLUMNS),
                     UndoOptions::psql));
+        }
+        // Their foreign keys may need the rows and the columns of the steps above.
+        if (!migration.dropped().isEmpty()) {
+            lines.add("# bring back the dropped tables");
+            lines.add(pipe(migration, tables(migration.dropped(), "--exclusive"), TableReport::psql));
         }
         return lines;
     }

@@ -53,6 +53,10 @@ final class PeriodOptions {
             UndoOptions.Wanted wanted,
             RestoreSources sources,
             RestoreRequest request) {
+        if (from == null && to == null) {
+            throw new UsageError(
+                    "--leave-out is only for a period", "give --from, --to and --table instead of --xid or --before");
+        }
         if (from == null || to == null || wanted.tables().isEmpty()) {
             throw new UsageError(
                     "the undo of a period needs --from, --to and --table",

@@ -56,7 +56,7 @@ final class UndoOptions {
             names = "--column",
             paramLabel = "NAME",
             description =
-                    "With --undo: set back only this column, in the updated rows; may be repeated. '*' is each column that the transaction's DDL has left alone. Inserts and deletes stay.")
+                    "With --undo: set back only this column, in the updated rows; may be repeated. '*' is each column that has kept its name and type. Inserts and deletes stay.")
     List<String> columns = List.of();
 
     @Mixin

@@ -23,6 +23,8 @@ public record RowChange(Kind kind, RelFileLocator file, int rows, boolean isMove
     private static final int FLAGS_OF_DELETE_AT = 7;
     private static final int TAKES_BACK = 0x08;
     private static final int MOVES = 0x10;
+    private static final int LOCK_BITS_AT = 6;
+    private static final int KEYS_UPDATED = 0x10;
 
     public enum Kind {
         INSERTED,
@@ -41,6 +43,15 @@ public record RowChange(Kind kind, RelFileLocator file, int rows, boolean isMove
                 default -> null;
             };
         }
+    }
+
+    /** Returns whether the record of an UPDATE may change a column of a unique index. An earlier FOR UPDATE on the row looks the same. */
+    public static boolean mayChangeKey(WalRecord record) {
+        RowChange change = of(record);
+        ByteBuffer main = record.mainData().slice();
+        return change != null
+                && change.kind() == Kind.UPDATED
+                && (change.isMove() || main.limit() <= LOCK_BITS_AT || (main.get(LOCK_BITS_AT) & KEYS_UPDATED) != 0);
     }
 
     /** Returns null if the record changes no row. */

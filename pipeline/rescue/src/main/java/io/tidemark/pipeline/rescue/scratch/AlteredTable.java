@@ -5,6 +5,7 @@ import static io.tidemark.pipeline.base.control.Await.awaitList;
 import static io.tidemark.pipeline.postgres.SqlText.literal;
 import static io.tidemark.pipeline.rescue.scratch.ScratchServer.value;
 
+import io.tidemark.crypto.postgres.RelFileLocator;
 import io.tidemark.pipeline.postgres.PostgresConnection;
 import io.tidemark.pipeline.postgres.QueryResult;
 import io.tidemark.pipeline.postgres.wal.rmgr.XactData;
@@ -12,6 +13,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.stream.Collectors;
 
@@ -25,7 +27,7 @@ import java.util.stream.Collectors;
  */
 record AlteredTable(TableCopy copy, String name, List<Column> columns, List<Integer> added, boolean isRewritten) {
 
-    /** Describes the row {@code a} of {@code pg_attribute}. What differs in this after the way back is named in a warning. */
+    /** Describes the row {@code a} of {@code pg_attribute}. What differs in this after the way back is named in a warning. PostgreSQL 18.7 sets {@code pg_attver} by itself. */
     static final String FACTS = """
         concat_ws(' ', format_type(a.atttypid, a.atttypmod),
             'COLLATE ' || nullif(a.attcollation, (SELECT typcollation FROM pg_type WHERE oid = a.atttypid))::regcollation,
@@ -35,7 +37,8 @@ record AlteredTable(TableCopy copy, String name, List<Column> columns, List<Inte
             CASE a.attidentity WHEN 'a' THEN 'ALWAYS AS IDENTITY' WHEN 'd' THEN 'BY DEFAULT AS IDENTITY' END,
             'STATISTICS ' || nullif(a.attstattarget, -1),
             'STORAGE ' || nullif(a.attstorage, (SELECT typstorage FROM pg_type WHERE oid = a.atttypid))::text,
-            'COMPRESSION ' || nullif(a.attcompression::text, ''), a.attoptions,
+            'COMPRESSION ' || nullif(a.attcompression::text, ''),
+            nullif(ARRAY(SELECT one FROM unnest(a.attoptions) one WHERE NOT starts_with(one, 'pg_attver=')), '{}'),
             (SELECT string_agg(DISTINCT concat('GRANT ', privilege_type, ' TO ', coalesce(nullif(grantee, 0)::regrole::text, 'PUBLIC')) COLLATE "C", ' ')
              FROM aclexplode(nullif(a.attacl, '{}'))))""";
 
@@ -86,7 +89,7 @@ record AlteredTable(TableCopy copy, String name, List<Column> columns, List<Inte
                 altering || 'SET STATISTICS ' || nullif(attstattarget, -1),
                 altering || 'SET STORAGE ' || CASE nullif(attstorage, typstorage) WHEN 'p' THEN 'PLAIN' WHEN 'e' THEN 'EXTERNAL' WHEN 'm' THEN 'MAIN' WHEN 'x' THEN 'EXTENDED' END,
                 altering || 'SET COMPRESSION ' || CASE attcompression WHEN 'p' THEN 'pglz' WHEN 'l' THEN 'lz4' END,
-                altering || 'SET (' || array_to_string(attoptions, ', ') || ')',
+                altering || 'SET (' || array_to_string(nullif(ARRAY(SELECT one FROM unnest(attoptions) one WHERE NOT starts_with(one, 'pg_attver=')), '{}'), ', ') || ')',
                 CASE WHEN attidentity = 'a' AND attrelid = %1$d THEN replace(altering, 'TABLE ONLY ', 'TABLE ') || 'SET GENERATED ALWAYS' END,
                 (SELECT altering || 'SET DEFAULT ' || pg_get_expr(adbin, adrelid) FROM pg_attrdef
                  WHERE (adrelid, adnum) = (attrelid, attnum) AND attrelid <> %1$d AND attgenerated = '')]
@@ -187,13 +190,28 @@ record AlteredTable(TableCopy copy, String name, List<Column> columns, List<Inte
         return array(some.stream().map(Column::number).toList());
     }
 
+    /** The scratch server does not know the new files of a rewritten table, so each unknown file counts as one of them. */
+    private boolean mayHaveNewKeys(PostgresConnection session, NextCommit commit) {
+        Set<RelFileLocator> files = commit.rekeyed();
+        return files == null
+                || files.stream()
+                        .anyMatch(file -> value(
+                                        await(session.query("SELECT coalesce(pg_filenode_relation(" + file.tablespace()
+                                                        + ", " + file.relation() + ") = ANY ("
+                                                        + ScriptText.relations(
+                                                                copy.source().stored()) + "), " + isRewritten + ")"))
+                                                .single(),
+                                        0)
+                                .equals("t"));
+    }
+
     /** @param session with {@link ScriptFrame#SETTINGS} */
-    String inserts(PostgresConnection session) {
+    String inserts(PostgresConnection session, NextCommit commit) {
         long oid = copy.source().oid();
         StringBuilder text = new StringBuilder("INSERT INTO pg_temp.tidemark_table VALUES (" + literal(name) + ", "
                 + oid
                 + ", " + value(facts(session, copy.source()), 2) + ", " + literal(copy.name()) + ", " + isRewritten
-                + ", " + array(added) + ");\n");
+                + ", " + mayHaveNewKeys(session, commit) + ", " + array(added) + ");\n");
         for (String query : List.of(
                 "WITH " + SEQUENCES
                         + String.format(

@@ -75,7 +75,7 @@ final class ColumnsBack {
         for (TableCopy copy : copies) {
             if (covered.add(copy.source().oid())) {
                 AlteredTable table = AlteredTable.of(session, copy, database, commit);
-                sort(below.contains(copy.source().oid()) ? table.withOwnColumns() : table);
+                addOrExplain(below.contains(copy.source().oid()) ? table.withOwnColumns() : table);
             }
         }
         covered.addAll(below);
@@ -88,7 +88,7 @@ final class ColumnsBack {
     }
 
     /** Adds a table to those that get their columns back, or says why it does not. */
-    private void sort(AlteredTable table) {
+    private void addOrExplain(AlteredTable table) {
         if (!table.added().isEmpty()) {
             notes.add("transaction " + commit.xid() + " has added "
                     + Plural.of(table.added().size(), "column") + " to " + table.name() + ". Added columns stay");
@@ -220,12 +220,13 @@ final class ColumnsBack {
                 + Privileges.REQUIRE
                 + ScriptFrame.resource(ColumnsBack.class, "columns.sql")
                         .replace("@ENCRYPTED@", Boolean.toString(isEncrypted))
+                        .replace("@XID@", Long.toString(commit.xid()))
                         .replace("@XIDS@", commit.xidArray())
                         .replace("@FACTS@", AlteredTable.FACTS)
                         .replace("@FIRING@", TableScript.firing("ARRAY[t.relation]"))
                         .replace("@NOT_VALID@", NotValidConstraints.query("tidemark", "SELECT t.relation", "false")));
         awaitDone(session.query("BEGIN; " + ScriptFrame.SETTINGS));
-        tables.forEach(table -> steps.append(table.inserts(session)));
+        tables.forEach(table -> steps.append(table.inserts(session, commit)));
         awaitDone(session.query("COMMIT"));
         steps.append(objects.inserts())
                 .append("PERFORM pg_temp.tidemark_columns_back();\n")

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the commit record says about the transaction before which a scratch server has stopped. Pure.
@@ -19,6 +20,7 @@ import java.util.stream.Collectors;
  * @param changedColumns the numbers of the columns that it adds, drops or alters
  * @param droppedColumns those of them that it drops
  * @param droppedFiles also those of the tables that it rewrites
+ * @param rekeyed the files in which it may have updated a key; null if that is not known
  */
 public record NextCommit(
         long xid,
@@ -26,7 +28,8 @@ public record NextCommit(
         Map<XactData.Table, SortedSet<Integer>> changedColumns,
         Map<XactData.Table, SortedSet<Integer>> droppedColumns,
         Set<XactData.Table> droppedRelations,
-        List<RelFileLocator> droppedFiles) {
+        List<RelFileLocator> droppedFiles,
+        @Nullable Set<RelFileLocator> rekeyed) {
 
     /**
      * Returns empty if the record is no commit.
@@ -50,8 +53,14 @@ public record NextCommit(
                             .filter(dropped -> dropped.kind() == XactData.Statistics.RELATION)
                             .map(dropped -> new XactData.Table(dropped.database(), dropped.object()))
                             .collect(Collectors.toSet()),
-                    end.completion().droppedRelations());
+                    end.completion().droppedRelations(),
+                    null);
         });
+    }
+
+    /** Adds what only the transaction's other records say. */
+    public NextCommit withRekeyed(Set<RelFileLocator> files) {
+        return new NextCommit(xid, xids, changedColumns, droppedColumns, droppedRelations, droppedFiles, files);
     }
 
     /** Returns the IDs as a constant of SQL. */

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.rescue.scratch;
 import static io.tidemark.pipeline.base.control.Await.await;
 import static io.tidemark.pipeline.base.control.Await.awaitBatches;
 import static io.tidemark.pipeline.base.control.Await.awaitDone;
+import static io.tidemark.pipeline.base.control.Await.awaitList;
 import static io.tidemark.pipeline.postgres.SqlText.literal;
 import static io.tidemark.pipeline.rescue.scratch.ScratchServer.value;
 
@@ -47,6 +48,11 @@ public record RowCondition(String text) {
                     boot_val)), '')
                 FROM pg_settings s WHERE s.name IN ('TimeZone', 'DateStyle'))
         FROM pg_class c WHERE oid = %1$s::regclass""";
+
+    /** The session keeps a lock on each table that the condition has read. */
+    private static final String UNLOGGED = """
+        SELECT DISTINCT c.oid::regclass FROM pg_locks JOIN pg_class c ON c.oid = relation
+        WHERE pid = pg_backend_pid() AND relpersistence = 'u' AND relkind = 'r'""";
 
     public RowCondition {
         if (text.isBlank()) {
@@ -125,6 +131,14 @@ public record RowCondition(String text) {
                                         + String.valueOf(failure.getMessage()).replaceFirst("(?s)^.*?: ERROR: ", ""),
                                 "write one condition that only reads, without the word WHERE: --where 'customer_id = 42'. It must fit each table; --table chooses them",
                                 failure);
+            }
+            awaitDone(reader.query("SET LOCAL search_path = pg_catalog"));
+            List<String> empty = awaitList(reader.rows(UNLOGGED).map(row -> value(row, 0)));
+            if (!empty.isEmpty()) {
+                throw new UsageError(
+                        "--where reads " + ServerEncoding.shown(String.join(", ", empty))
+                                + ", and no backup has the rows of an unlogged table",
+                        "put the values into the condition: --where 'customer_id IN (42, 43)'");
             }
             awaitDone(reader.query("ROLLBACK TO condition; RELEASE condition"));
         }

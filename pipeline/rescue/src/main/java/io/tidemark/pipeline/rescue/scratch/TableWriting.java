@@ -108,7 +108,7 @@ final class TableWriting {
         if ((isCsv || !copies.isEmpty()) && all.stream().anyMatch(SourceTable::hasChildren)) {
             leftOut.add("the own columns of the child tables, and which of them each row was in");
         }
-        // Two copies can have the same rows.
+        // A row counts once for each copy that has it, as with a parent and its partition.
         long expected = copies.isEmpty()
                 ? chosenRows()
                 : loads.stream().mapToLong(TableScript.Counted::rows).sum();

@@ -7,7 +7,10 @@ import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.postgres.PostgresConnection;
 import io.tidemark.pipeline.postgres.wal.encoding.ServerEncoding;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Refuses a script that would set a foreign key back, but not the key that it has followed by a cascade. The old value may belong to
@@ -15,25 +18,37 @@ import java.util.stream.Collectors;
  */
 final class FollowedKeys {
     private static final String CASCADES = """
-            SELECT conrelid::regclass, quote_ident(attname), coalesce(pg_partition_root(confrelid), confrelid::regclass)
-            FROM pg_constraint JOIN pg_attribute ON attrelid = conrelid AND attnum = ANY (conkey)
-            WHERE contype = 'f' AND confupdtype IN ('c', 'n', 'd') AND coalesce(pg_partition_root(confrelid)::oid, confrelid) = ANY""";
+            SELECT conrelid::regclass, quote_ident(own.attname), root::regclass, quote_ident(followed.attname), root
+            FROM pg_constraint JOIN pg_attribute own ON own.attrelid = conrelid AND own.attnum = ANY (conkey)
+                JOIN pg_attribute followed ON followed.attrelid = confrelid AND followed.attnum = ANY (confkey),
+                coalesce(pg_partition_root(confrelid)::oid, confrelid) root
+            WHERE contype = 'f' AND confupdtype IN ('c', 'n', 'd') AND root = ANY""";
 
     private FollowedKeys() {}
 
     /** A column of a foreign key that follows its parent. The names are for people. */
-    record Cascade(String child, String column, String parent) {}
+    record Cascade(String child, String column, String parent, String parentColumn) {}
 
-    /** @param leftOut the tables that the transaction has changed too, and that the script does not cover */
-    static List<Cascade> from(PostgresConnection session, List<UndoTable> leftOut) {
-        String roots = leftOut.stream()
-                .map(table -> Long.toString(table.tree().root()))
+    /**
+     * @param leftOut the tables with changed rows that the script does not cover
+     * @param otherColumns the changed columns that it does not cover, by the root of their table
+     */
+    static List<Cascade> from(
+            PostgresConnection session, List<UndoTable> leftOut, Map<Long, Set<String>> otherColumns) {
+        Set<Long> whole = leftOut.stream().map(table -> table.tree().root()).collect(Collectors.toSet());
+        String roots = Stream.concat(whole.stream(), otherColumns.keySet().stream())
+                .map(String::valueOf)
                 .collect(Collectors.joining(",", "('{", "}'::oid[])"));
         return awaitList(session.rows(CASCADES + roots)
+                .filter(key -> whole.contains(Long.valueOf(value(key, 4)))
+                        || otherColumns
+                                .getOrDefault(Long.valueOf(value(key, 4)), Set.of())
+                                .contains(value(key, 3)))
                 .map(key -> new Cascade(
                         ServerEncoding.shown(value(key, 0)),
                         ServerEncoding.shown(value(key, 1)),
-                        ServerEncoding.shown(value(key, 2)))));
+                        ServerEncoding.shown(value(key, 2)),
+                        ServerEncoding.shown(value(key, 3)))));
     }
 
     static void requireParents(List<Cascade> cascades, List<Undo.Table> covered) {
@@ -43,8 +58,10 @@ final class FollowedKeys {
                             && table.changedColumns().contains(key.column()))) {
                 throw new RefusedForSafety(
                         key.child() + "." + key.column() + " has followed the key of " + key.parent()
-                                + ", and a script without that table could give rows to other parents",
-                        "name " + key.parent() + " with another --table");
+                                + ", and a script without that key could give rows to other parents",
+                        "name " + key.parent()
+                                + " with another --table. --column and --where must include the changes of its column "
+                                + key.parentColumn());
             }
         }
     }

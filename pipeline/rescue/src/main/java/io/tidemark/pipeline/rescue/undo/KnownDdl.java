@@ -53,11 +53,6 @@ public final class KnownDdl {
                 .filter(one -> one.ddl().action() == action);
     }
 
-    boolean alters(UndoTable table, UndoTable.Column column) {
-        return with(table, Ddl.Action.COLUMNS_CHANGED)
-                .anyMatch(one -> one.ddl().columns().contains(column.number()));
-    }
-
     boolean rewrites(UndoTable table) {
         return with(table, Ddl.Action.REWRITTEN).findAny().isPresent();
     }

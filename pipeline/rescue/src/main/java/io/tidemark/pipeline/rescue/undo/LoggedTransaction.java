@@ -55,6 +55,7 @@ import org.jspecify.annotations.Nullable;
  * @param commit where its commit record begins; for a period, that of the last undone one
  * @param xids its own ID and those of its committed subtransactions, each with the ID of the top-level transaction
  * @param files those in which it has changed rows
+ * @param rekeyed those of them in which it may have updated a key
  * @param dropped the files that its commit removes
  * @param changesCatalogs false if it has certainly run no DDL; a period does not say that
  * @param isComplete false if it may have begun before the backup, so that {@code files} may lack some
@@ -65,6 +66,7 @@ public record LoggedTransaction(
         Lsn commit,
         Map<Long, Long> xids,
         Set<RelFileLocator> files,
+        Set<RelFileLocator> rekeyed,
         List<RelFileLocator> dropped,
         boolean changesCatalogs,
         boolean isComplete,
@@ -135,6 +137,7 @@ public record LoggedTransaction(
                 end.lsn(),
                 xids,
                 reading.files,
+                reading.rekeyed,
                 commit.droppedRelations(),
                 commit.invalidations() > 0,
                 isComplete,
@@ -168,6 +171,7 @@ public record LoggedTransaction(
                 found.undone().get(found.undone().size() - 1).lsn(),
                 xids,
                 reading.files,
+                reading.rekeyed,
                 List.of(),
                 /* changesCatalogs= */ false,
                 /* isComplete= */ true,
@@ -184,6 +188,7 @@ public record LoggedTransaction(
         private final Lsn last;
         private final @Nullable RowTrail trail;
         private final Set<RelFileLocator> files = new HashSet<>();
+        private final Set<RelFileLocator> rekeyed = new HashSet<>();
         private @Nullable EndRecord commit;
 
         Reading(Set<Long> xids, Lsn last, @Nullable RowTrail trail) {
@@ -219,6 +224,9 @@ public record LoggedTransaction(
             }
             if (xids.contains(record.xid())) {
                 record.blocks().forEach(block -> files.add(block.relation()));
+                if (RowChange.mayChangeKey(record)) {
+                    rekeyed.add(record.blocks().get(0).relation());
+                }
                 if (trail != null) {
                     trail.add(record);
                 }
@@ -299,7 +307,7 @@ public record LoggedTransaction(
         return all;
     }
 
-    /** Returns a query for the OIDs of the relations in which it has changed rows, or to which it has given another file. It needs the later state. */
+    /** Returns a query for the OIDs of the relations in which it has changed rows, or whose row in {@code pg_class} it has written. Run it on the later state. */
     String changedRelations() {
         return relationsOf(files) + " UNION SELECT oid FROM pg_class WHERE relkind = 'r' AND xmin::text::int8 <@ "
                 + xidRanges();

@@ -67,10 +67,16 @@ final class RowPairs implements AutoCloseable {
         final int number;
         final List<String> newColumns;
 
-        /** The positions of these in the order of their names, which is the same in all partitions. */
+        /** The positions in {@link #newColumns}, sorted by name. Partitions may have their columns in different orders. */
         final List<Integer> byName;
 
         final Set<String> changed = new HashSet<>();
+
+        /** The columns that are set back. */
+        List<String> chosen = List.of();
+
+        /** The other columns in which matching rows differ. */
+        final Set<String> notSetBack = new HashSet<>();
 
         /** Has only the columns that both states have. */
         UndoTable table;
@@ -78,7 +84,7 @@ final class RowPairs implements AutoCloseable {
         List<String> columns;
         List<String> oldColumns;
 
-        /** Where an old line has each of the columns that are set back. */
+        /** Where an old line has each of the {@link #columns}. */
         final Map<String, Integer> oldPositions = new HashMap<>();
 
         boolean isRewritten;
@@ -154,7 +160,8 @@ final class RowPairs implements AutoCloseable {
         counts.table = now.sharedWith(was);
         counts.columns = counts.table.columnNames();
         counts.oldColumns = was.columnNames();
-        columns.of(counts.table, ddl).forEach(name -> counts.oldPositions.put(name, counts.oldColumns.indexOf(name)));
+        counts.columns.forEach(name -> counts.oldPositions.put(name, counts.oldColumns.indexOf(name)));
+        counts.chosen = columns.of(counts.table);
         counts.isRewritten = !was.file().equals(now.file()) && !ddl.truncates(now);
     }
 
@@ -200,7 +207,7 @@ final class RowPairs implements AutoCloseable {
             String name = to.newColumns.get(to.byName.get(i));
             int old = from.oldPositions.getOrDefault(name, -1);
             if (old >= 0 && known().get(digestsAt + i) != digest(pair, fields.get(old))) {
-                changed.add(name);
+                (from.chosen.contains(name) ? changed : to.notSetBack).add(name);
             }
         }
         return changed;
@@ -257,6 +264,24 @@ final class RowPairs implements AutoCloseable {
     /** With the pair in it, the digests do not show which rows have equal values. */
     private long digest(UUID pair, String field) {
         return digests.of(pair.getLeastSignificantBits(), field).getLeastSignificantBits();
+    }
+
+    /** Returns the columns that a script for single columns sets back. Of all unaltered ones it takes only those that differ, so that later work on the others is no conflict. */
+    List<String> setBack(UndoTable table) {
+        Counts counts = of(table);
+        return counts.chosen.stream()
+                .filter(name -> columns.scope() != UndoneColumns.Scope.UNALTERED || counts.changed.contains(name))
+                .toList();
+    }
+
+    /** Returns the changed columns that the user has not chosen, by the root of their table. */
+    Map<Long, Set<String>> otherColumns() {
+        Map<Long, Set<String>> found = new HashMap<>();
+        tables.stream()
+                .filter(counts -> !counts.notSetBack.isEmpty())
+                .forEach(counts -> found.computeIfAbsent(counts.table.tree().root(), any -> new HashSet<>())
+                        .addAll(counts.notSetBack));
+        return found;
     }
 
     /** Returns the tables with changed rows that the user has not chosen. */

@@ -135,7 +135,7 @@ final class RowVersions {
      * @param was null if the table was not there. If it has another file, the caller knows which statement has replaced that
      */
     void readBefore(PostgresConnection reader, @Nullable UndoTable was, RowCondition.@Nullable OfTable condition) {
-        UnexplainedRows unexplained = new UnexplainedRows(work.transaction(), table);
+        UnexplainedRows unexplained = new UnexplainedRows(work.transaction(), table, was == null);
         boolean hasSameFile = was != null && was.file().equals(table.file());
         try (oldPlaces;
                 removed) {
@@ -186,7 +186,7 @@ final class RowVersions {
             }
 
             @Override
-            public void unlisted(PageRange earlier, PageRange later) {
+            public void digestDiffers(PageRange earlier, PageRange later) {
                 unexplained.differs(earlier, later);
             }
         };
@@ -203,7 +203,10 @@ final class RowVersions {
         long file = work.trail().number(table.file());
         if (written != writtenAndNew
                 || (chains != null
-                        && (newPlaces.size() != chains.remaining(file) || (old >= 0 && old != chains.oldRows(file))))) {
+                        && (old < 0
+                                // A second TRUNCATE in one transaction empties the file in place.
+                                ? newPlaces.size() > chains.remaining(file)
+                                : newPlaces.size() != chains.remaining(file) || old != chains.oldRows(file)))) {
             throw unexplained.notThoseOfTheWal();
         }
     }
@@ -265,8 +268,8 @@ final class RowVersions {
                         || removed.pairsWith(removed) != removed.size()
                         || removed.pairsWith(allAfter) != added.pairsWith(removed))) {
             throw Undo.refused(
-                    table.name()
-                            + " has no key, and the transaction has changed rows that are equal to others, so a script could not tell them apart");
+                    table.name() + " has no key, and " + work.transaction().words()
+                            + " has changed rows that are equal to others, so a script could not tell them apart");
         }
     }
 

@@ -21,7 +21,7 @@ final class StateComparison {
         void added(long page, int line, long xmin);
 
         /** Takes a range that differs, and whose rows were not listed. */
-        void unlisted(PageRange earlier, PageRange later);
+        void digestDiffers(PageRange earlier, PageRange later);
     }
 
     StateComparison(Path file) {
@@ -72,7 +72,7 @@ final class StateComparison {
         long[] made = later.listed();
         if (old.length != earlier.rows() || made.length != later.rows()) {
             if (earlier.rows() != later.rows() || earlier.digest() != later.digest()) {
-                differences.unlisted(earlier, later);
+                differences.digestDiffers(earlier, later);
             }
             return;
         }

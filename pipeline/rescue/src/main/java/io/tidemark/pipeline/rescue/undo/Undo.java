@@ -164,7 +164,7 @@ public final class Undo implements TwoStates<Undo.Written> {
             RowChains chains = rows.chains();
             out.finish(
                     numbered,
-                    rows.pairs().unpaired(),
+                    rows.pairs(),
                     rows.columns(),
                     chains == null || subject.request().isPartial() ? 0 : chains.lost());
             return new Written(
@@ -215,7 +215,9 @@ public final class Undo implements TwoStates<Undo.Written> {
                     "leave --where and --column out, or load the old table beside today's with --load-as");
         }
         List<Table> counted = rows.pairs().counted();
-        if (counted.isEmpty()) {
+        // The way back from a migration asks for these without knowing whether any differ.
+        boolean mayBeEmpty = request.columns().equals(UndoneColumns.UNALTERED) && request.condition() == null;
+        if (counted.isEmpty() && !mayBeEmpty) {
             throw new RefusedForSafety(subject.transaction().words()
                     + (request.columns().areWholeRows() ? " has changed no row" : " has updated none of these columns")
                     + (request.condition() == null
@@ -226,7 +228,11 @@ public final class Undo implements TwoStates<Undo.Written> {
         List<UndoTable> leftOut = new ArrayList<>(rows.tables().others());
         leftOut.addAll(request.condition() == null ? List.of() : rows.pairs().withOtherRows());
         FollowedKeys.requireParents(
-                before.in(rows.tables().database(), session -> FollowedKeys.from(session, leftOut)), counted);
+                before.in(
+                        rows.tables().database(),
+                        session ->
+                                FollowedKeys.from(session, leftOut, rows.pairs().otherColumns())),
+                counted);
         return counted;
     }
 

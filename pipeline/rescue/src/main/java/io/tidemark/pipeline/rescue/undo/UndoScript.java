@@ -37,7 +37,6 @@ final class UndoScript {
 
     private final OutputStream out;
     private final ServerEncoding encoding;
-    private final KnownDdl ddl;
     private final String end;
 
     /** Whether the transaction has removed a version of a row, or written it. */
@@ -89,7 +88,6 @@ final class UndoScript {
                                 target.sequences().stream()
                                         .map(SourceSequence::forward)
                                         .collect(Collectors.joining()));
-        this.ddl = subject.ddl();
         this.out = out;
         write(steps.substring(0, steps.indexOf(ROWS)));
     }
@@ -137,10 +135,10 @@ final class UndoScript {
      * Writes all that follows the rows. Without it, the script changes nothing.
      *
      * @param tables by their numbers
-     * @param unpaired the roots of the tables whose rows without a pair form a group
      * @param lost as {@link RowChains#lost} counts them
      */
-    void finish(Map<Integer, UndoTable> tables, Set<Long> unpaired, UndoneColumns columns, long lost) {
+    void finish(Map<Integer, UndoTable> tables, RowPairs pairs, UndoneColumns columns, long lost) {
+        Set<Long> unpaired = pairs.unpaired();
         write("\\.\n\n\\set undo_lost " + lost + "\n");
         tables.forEach((number, table) -> write("INSERT INTO pg_temp.undo_table VALUES (" + number + ", "
                 + literal(table.name()) + ", " + literal(table.definition()) + ", "
@@ -150,7 +148,7 @@ final class UndoScript {
                 + (unpaired.contains(table.tree().root()) ? table.tree().root() : "NULL") + ", "
                 + (columns.areWholeRows()
                         ? "NULL, NULL"
-                        : array(columns.of(table, ddl).stream()) + ", " + array(table.columnNames().stream()))
+                        : array(pairs.setBack(table).stream()) + ", " + array(table.columnNames().stream()))
                 + ");\n"));
         write(end);
     }

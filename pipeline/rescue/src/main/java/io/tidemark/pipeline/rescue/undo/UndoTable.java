@@ -61,7 +61,7 @@ record UndoTable(
             WITH RECURSIVE of_objects (type) AS (
                 SELECT 'oid'::regtype::oid UNION SELECT y.oid FROM of_objects JOIN pg_type y ON type IN (typbasetype, typelem))
             SELECT attrelid, attnum, quote_ident(attname), format_type(atttypid, atttypmod), NOT attisdropped AND attgenerated <> 'v',
-                atttypid IN (TABLE of_objects), attlen, 1 << strpos('sid', attalign::text), atthasmissing, xmin
+                atttypid IN (TABLE of_objects), attlen, 1 << strpos('sid', attalign::text), atthasmissing, xmin, attgenerated <> ''
             FROM pg_attribute WHERE attrelid IN (%s) AND attnum > 0 ORDER BY attrelid, attnum""";
 
     /**
@@ -85,7 +85,8 @@ record UndoTable(
             boolean isStored,
             boolean refersToObjects,
             Layout layout,
-            long definedBy) {
+            long definedBy,
+            boolean isGenerated) {
 
         /** A column that was dropped and added again has another number. */
         boolean isSame(Column other) {
@@ -110,7 +111,8 @@ record UndoTable(
                                 isTrue(row, 4),
                                 isTrue(row, 5),
                                 new Layout((int) number(row, 6), (int) number(row, 7), isTrue(row, 8)),
-                                number(row, 9))));
+                                number(row, 9),
+                                isTrue(row, 10))));
         return awaitList(session.rows(String.format(Locale.ROOT, TABLES, oids))
                 .map(row -> new UndoTable(
                         number(row, 0),
@@ -181,7 +183,7 @@ record UndoTable(
         return oid == LostObjects.PAGES || oid == LostObjects.METADATA;
     }
 
-    /** Returns whether this is a catalog in which TRUNCATE changes rows. Their lines stay the same then. */
+    /** Returns whether this is {@code pg_class} or {@code pg_index}. Their {@link #line} lacks the fields that TRUNCATE changes. */
     boolean describesFiles() {
         return ABOUT_FILES.containsKey(oid);
     }

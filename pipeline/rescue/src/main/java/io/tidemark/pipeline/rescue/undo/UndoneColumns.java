@@ -2,6 +2,7 @@ package io.tidemark.pipeline.rescue.undo;
 
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.postgres.PostgresConnection;
+import io.tidemark.pipeline.postgres.wal.encoding.ServerEncoding;
 import io.tidemark.pipeline.rescue.scratch.StoredNames;
 import java.util.List;
 
@@ -17,7 +18,7 @@ public record UndoneColumns(Scope scope, List<String> names) {
     public enum Scope {
         WHOLE_ROWS,
         NAMED,
-        /** Each column whose definition the transaction has left alone. */
+        /** Each column that has kept its name and its type. */
         UNALTERED
     }
 
@@ -30,12 +31,12 @@ public record UndoneColumns(Scope scope, List<String> names) {
     }
 
     /** Returns the names of the columns that are set back in a table, which has only those that both states have. */
-    List<String> of(UndoTable table, KnownDdl ddl) {
+    List<String> of(UndoTable table) {
         return table.columns().stream()
                 .filter(column -> switch (scope) {
                     case WHOLE_ROWS -> true;
                     case NAMED -> names.contains(column.name());
-                    case UNALTERED -> !ddl.alters(table, column);
+                    case UNALTERED -> !column.isGenerated();
                 })
                 .map(UndoTable.Column::name)
                 .toList();
@@ -52,7 +53,21 @@ public record UndoneColumns(Scope scope, List<String> names) {
                                                 && table.columnNames().contains(name)))
                                 .findFirst()
                                 .orElseThrow(() -> new UsageError(
-                                        "--column: none of the tables to undo has a column '" + typed + "'")))
+                                        "--column: none of the tables to undo has a column '" + typed + "'",
+                                        "give each column its own --column")))
+                        .map(name -> requireNotGenerated(name, tables))
                         .toList());
+    }
+
+    private static String requireNotGenerated(String name, List<UndoTable> tables) {
+        for (UndoTable table : tables) {
+            if (table.columns().stream()
+                    .anyMatch(column -> column.isGenerated() && column.name().equals(name))) {
+                throw new UsageError(
+                        "--column: " + table.shown() + "." + ServerEncoding.shown(name) + " is a generated column",
+                        "name the columns from which it is computed");
+            }
+        }
+        return name;
     }
 }

@@ -21,13 +21,16 @@ final class UnexplainedRows {
 
     private final LoggedTransaction transaction;
     private final UndoTable table;
+    private final boolean isNew;
     private final List<String> firstRemoved = new ArrayList<>();
     private final Map<Long, Long> writers = new LinkedHashMap<>();
     private final List<List<PageRange>> firstRanges = new ArrayList<>();
     private long removed;
     private long ranges;
 
-    UnexplainedRows(LoggedTransaction transaction, UndoTable table) {
+    /** @param isNew whether the table was not among the chosen ones in the earlier state */
+    UnexplainedRows(LoggedTransaction transaction, UndoTable table, boolean isNew) {
+        this.isNew = isNew;
         this.transaction = transaction;
         this.table = table;
     }
@@ -80,6 +83,7 @@ final class UnexplainedRows {
             details.add("later pages differ too");
         }
         if (!details.isEmpty()) {
+            details.addAll(0, isNew ? List.of("it was created or attached within the period") : List.of());
             throw refusal(details);
         }
     }

@@ -2,7 +2,8 @@ PERFORM set_config('default_table_access_method',
     CASE WHEN @ENCRYPTED@ OR current_setting('tidemark.encrypts')::boolean THEN 'tde_heap' ELSE 'heap' END, true);
 
 -- The tables as they were before the transaction. The last column is filled in below.
-CREATE TEMP TABLE tidemark_table (name text, id oid, row_type oid, copy text, is_rewritten boolean, added smallint[], relation regclass);
+CREATE TEMP TABLE tidemark_table (
+    name text, id oid, row_type oid, copy text, is_rewritten boolean, may_have_new_keys boolean, added smallint[], relation regclass);
 
 -- Their dropped and altered columns, and those of the key, which have an equality. The columns after "sequences" say how they are today.
 -- A column "is_own" if no later work has altered it. "stage" has the values that an altered column is to get.
@@ -68,6 +69,10 @@ DECLARE
 BEGIN
     IF same::text <> t.name THEN
         RAISE '% is called % now', t.name, same USING HINT = 'Give it its old name and schema, and run the command again.';
+    END IF;
+    IF t.may_have_new_keys AND current_setting('tidemark.keys_are_old', true) IS DISTINCT FROM 'on' THEN
+        RAISE 'the transaction may have updated keys of %, so rows could get the values of other rows', t.name USING HINT = format(
+            'If it has, set them back first: tidemark extract --undo --xid @XID@ --table %s --column ''*''. Then put "SET tidemark.keys_are_old = on;" before CALL.', t.name);
     END IF;
     EXECUTE format('LOCK TABLE %s IN ACCESS EXCLUSIVE MODE', t.name);
     UPDATE pg_temp.tidemark_table SET relation = t.name::regclass WHERE name = t.name;
@@ -146,7 +151,7 @@ $$;
 -- A row gets its old value if the transaction was the last to write it. If the transaction has only cast the values, so does a row
 -- that still has the result of that cast. All other rows are later work, and keep today's value.
 CREATE FUNCTION pg_temp.tidemark_decide(t pg_temp.tidemark_table, c pg_temp.tidemark_column) RETURNS void
-LANGUAGE plpgsql SET enable_hashjoin = on SET enable_mergejoin = on AS $$
+LANGUAGE plpgsql SET enable_hashjoin = on SET enable_mergejoin = on SET timezone FROM CURRENT AS $$
 DECLARE
     named constant text := format('%s.%I', t.name, c.today);
     joined constant text := format('%s t LEFT JOIN %s was ON %s WHERE ', t.name, t.copy, pg_temp.tidemark_matching(t));
@@ -161,10 +166,17 @@ BEGIN
         RAISE WARNING 'later work has altered column % too, so it keeps its type and its values. The old ones are in %', named, t.copy;
         RETURN;
     END IF;
+    -- Only in UTC does a time gain or lose its zone without a rewrite.
+    PERFORM set_config('timezone', 'UTC', true) WHERE NOT t.is_rewritten;
     back := pg_temp.tidemark_cast(present, c.today_type, c.type);
     is_changed := pg_temp.tidemark_differs(present, pg_temp.tidemark_cast(old, c.type, c.today_type), c.today_type);
     is_cast := coalesce(pg_temp.tidemark_count(format('%s was.ctid IS NOT NULL AND CASE WHEN %s THEN %s END', joined, own, is_changed)) = 0, false);
     IF is_cast AND NOT c.is_retyped THEN
+        kept := pg_temp.tidemark_count(format('%s CASE WHEN was.ctid IS NOT NULL THEN %s END', joined, is_changed));
+        IF kept > 0 THEN
+            RAISE NOTICE 'rows that keep today''s value in %, because later work has written them: %', named, kept
+                USING HINT = 'If the transaction has updated them too, tidemark extract --undo with --column sets that back.';
+        END IF;
         RETURN;
     END IF;
     IF c.equality IS NOT NULL AND t.is_rewritten AND pg_temp.tidemark_count(joined || own || ' AND was.ctid IS NULL') IS DISTINCT FROM 0 THEN

@@ -75,6 +75,18 @@ BEGIN
             FROM unnest(t.key_columns, t.key_operators) AS key (name, equality)), pg_temp.undo_equals(t, version, 'old')), changes, settings));
 END $$;
 
+-- Leaves out the single columns that have their old values again, and the rows in which all have.
+CREATE FUNCTION pg_temp.undo_narrow(t pg_temp.undo_table) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+    PERFORM pg_temp.undo_do(t, format($sql$
+        UPDATE %1$s s SET known = ROW(%3$s)::%1$s_row FROM ONLY %2$s l WHERE l.ctid = s.place AND NOT s.is_known AND NOT s.is_rekeyed AND s.conflict IS NULL;
+        DELETE FROM %1$s WHERE is_old AND NOT is_rekeyed;
+        UPDATE %1$s s SET is_known = %4$s FROM ONLY %2$s l WHERE l.ctid = s.place AND NOT s.is_known AND NOT s.is_rekeyed AND s.conflict IS NULL$sql$,
+        t.stage, t.relation,
+        pg_temp.undo_columns(t, 'CASE WHEN ROW(l.%s%5$s)::text COLLATE "C" = ROW((s.was).%1$s%5$s)::text THEN (s.was).%1$s ELSE (s.known).%1$s END', ', '),
+        pg_temp.undo_equals(t, 'known')));
+END $$;
+
 -- Finds the conflicts that show in the rows themselves. Keys may have passed from one row to the next, so a row of production can be
 -- the new version of one change and the old version of another.
 CREATE FUNCTION pg_temp.undo_judge(t pg_temp.undo_table) RETURNS void LANGUAGE plpgsql AS $$
@@ -167,6 +179,9 @@ BEGIN
         PERFORM pg_temp.undo_stage(t);
         PERFORM pg_temp.undo_find(t, 'known', $sql$s.kind <> 'd'$sql$, $sql$place = f.place, is_known = f.is_known,
             old_place = CASE WHEN kind = 'u' AND NOT is_rekeyed THEN f.place END, is_old = kind = 'u' AND f.is_old$sql$);
+        IF t.only_columns IS NOT NULL AND t.key_columns <> '{}' THEN
+            PERFORM pg_temp.undo_narrow(t);
+        END IF;
         PERFORM pg_temp.undo_find(t, 'was', 's.is_rekeyed', 'old_place = f.place, is_old = f.is_old');
         -- The planner cannot estimate conditions on whole rows. With these indexes, a wrong estimate does little harm.
         EXECUTE format('CREATE INDEX ON %s (id); CREATE INDEX ON %1$s (pair); CREATE INDEX ON %1$s (place) WHERE place IS NOT NULL;

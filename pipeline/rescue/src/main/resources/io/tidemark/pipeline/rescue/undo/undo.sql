@@ -97,10 +97,10 @@ END $$;
 -- CONSTRAINTS
 :tidemark_drop
 DO $$ BEGIN PERFORM pg_temp.undo_compare(); END $$;
-SELECT sum(open) + :undo_lost = 0 AND NOT EXISTS (SELECT FROM pg_temp.undo_lost_object) AS undo_is_done
+SELECT coalesce(sum(open), 0) + :undo_lost = 0 AND NOT EXISTS (SELECT FROM pg_temp.undo_lost_object) AS undo_is_done
     FROM pg_temp.undo_table t, pg_temp.undo_counts(t) \gset
 \if :undo_is_done
-\echo 'The rows are already as they were before @WORK@. Nothing was changed.'
+\echo 'The rows are already as they were before @WORK@@SCOPE@. Nothing was changed.'
 ROLLBACK;
 \else
 DO $$ BEGIN PERFORM pg_temp.undo_all(); END $$;

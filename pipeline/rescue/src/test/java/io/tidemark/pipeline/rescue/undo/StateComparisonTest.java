@@ -41,7 +41,7 @@ final class StateComparisonTest {
             }
 
             @Override
-            public void unlisted(PageRange before, PageRange after) {
+            public void digestDiffers(PageRange before, PageRange after) {
                 found.add("?" + before.number());
             }
         });

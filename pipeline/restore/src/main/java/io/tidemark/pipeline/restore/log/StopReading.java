@@ -2,7 +2,7 @@ package io.tidemark.pipeline.restore.log;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.postgres.wal.WalRecord;
-import io.tidemark.pipeline.postgres.wal.heap.InvalidDatabase;
+import io.tidemark.pipeline.postgres.wal.heap.CatalogChanges;
 import io.tidemark.pipeline.postgres.wal.rmgr.EndRecord;
 import io.tidemark.pipeline.postgres.wal.rmgr.MainData;
 import io.tidemark.pipeline.postgres.wal.rmgr.ObjectData;
@@ -89,7 +89,7 @@ public final class StopReading implements Consumer<WalRecord> {
 
     private void replay(WalRecord record) {
         Lsn lsn = record.start().lsn();
-        InvalidDatabase.of(record).ifPresent(database -> marks.putIfAbsent(database, lsn));
+        CatalogChanges.invalidatedDatabase(record).ifPresent(database -> marks.putIfAbsent(database, lsn));
         if (MainData.of(record) instanceof ObjectData.DropDatabase drop && record.xid() != 0) {
             dropping.put(record.xid(), drop.database());
         } else if (EndRecord.mustNotBeLost(record)) {

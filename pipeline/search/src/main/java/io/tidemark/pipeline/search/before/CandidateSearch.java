@@ -9,8 +9,8 @@ import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
 import io.tidemark.pipeline.repository.catalog.text.TargetTime;
 import io.tidemark.pipeline.repository.catalog.view.WalEnds;
 import io.tidemark.pipeline.search.find.ArchivedPath;
+import io.tidemark.pipeline.search.find.PeriodSearch;
 import io.tidemark.pipeline.search.find.TimeWindow;
-import io.tidemark.pipeline.search.find.WindowSearch;
 import io.tidemark.pipeline.search.names.RemovedObject;
 import io.tidemark.pipeline.search.names.RemovedObjects;
 import io.tidemark.pipeline.search.names.TableNames;
@@ -32,7 +32,7 @@ record CandidateSearch(String repository, ArchivedLog log, ArchivedPath path, Ro
 
     /** Fails with {@link StatementAbsent} if no transaction fits, or with the error of a segment that may have one and cannot be read. */
     Candidates find(UndoneStatement statement, RowChange.Kind kind) {
-        WindowSearch search = new WindowSearch(log, path, new TimeWindow(statement.since(), Instant.MAX));
+        PeriodSearch search = new PeriodSearch(log, path, new TimeWindow(statement.since(), Instant.MAX));
         LargestChanges found = new LargestChanges(kind, Candidates.MOST_LISTED);
         UnsureChanges unsure = new UnsureChanges();
         RowSearch.Searched searched = search.ofTable(

@@ -8,9 +8,9 @@ import io.tidemark.pipeline.repository.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.repository.catalog.text.TargetTime;
 import io.tidemark.pipeline.search.find.ArchivedPath;
+import io.tidemark.pipeline.search.find.PeriodSearch;
 import io.tidemark.pipeline.search.find.SearchEnd;
 import io.tidemark.pipeline.search.find.TimeWindow;
-import io.tidemark.pipeline.search.find.WindowSearch;
 import io.tidemark.pipeline.search.names.Ddl;
 import io.tidemark.pipeline.search.names.TableNames;
 import io.tidemark.pipeline.search.names.WantedName;
@@ -49,7 +49,7 @@ public record UndonePeriod(List<WantedName> tables, TimeWindow window, Set<Long>
      *
      * @param along the timeline that was searched
      * @param database the name of the tables' database; null if it is not known
-     * @param commits the ends of the period. They do not depend on the transactions that were found
+     * @param commits the first and the last commit of the period, on any table
      * @param firstRecord no record of these transactions is earlier
      * @param listed those of the period that have changed rows or truncated a table, the oldest first
      * @param undone those of them that are not left out
@@ -60,7 +60,7 @@ public record UndonePeriod(List<WantedName> tables, TimeWindow window, Set<Long>
             SystemIdentifier system,
             TimelineId along,
             @Nullable String database,
-            WindowSearch.Commits commits,
+            PeriodSearch.Commits commits,
             Lsn firstRecord,
             List<CommittedRows> listed,
             List<CommittedRows> undone,
@@ -78,9 +78,9 @@ public record UndonePeriod(List<WantedName> tables, TimeWindow window, Set<Long>
      * @param oldest the first backup on the path; null if there is none
      */
     Found find(ArchivedLog log, ArchivedPath path, RowSearch rows, SearchEnd end, @Nullable Header oldest) {
-        WindowSearch search = new WindowSearch(log, path, window);
+        PeriodSearch search = new PeriodSearch(log, path, window);
         // Without a commit, the search still says whether WAL is missing.
-        WindowSearch.Commits ends = search.commits().orElse(new WindowSearch.Commits(Lsn.INVALID, Lsn.INVALID));
+        PeriodSearch.Commits ends = search.commits().orElse(new PeriodSearch.Commits(Lsn.INVALID, Lsn.INVALID));
         if (oldest != null
                 && ends.first().isValid()
                 && ends.first().isBefore(oldest.stop().lsn())) {
@@ -135,7 +135,7 @@ public record UndonePeriod(List<WantedName> tables, TimeWindow window, Set<Long>
     }
 
     /** Returns those between the ends of the period. */
-    private List<CommittedRows> commits(WindowSearch search, WindowSearch.Commits ends, RowSearch rows) {
+    private List<CommittedRows> commits(PeriodSearch search, PeriodSearch.Commits ends, RowSearch rows) {
         NavigableMap<Lsn, CommittedRows> all = new TreeMap<>();
         UnsureChanges unsure = new UnsureChanges();
         Consumer<CommittedRows> taking = commit -> {

@@ -53,7 +53,7 @@ final class TableSearch {
 
     /** Searches one path. A commit that an earlier path has too is counted once. */
     void along(ArchivedPath path, ArchivedLog log, RowSearch rows) {
-        RowSearch.Searched result = new WindowSearch(log, path, window).ofTable(rows, wanted, commit -> {
+        RowSearch.Searched result = new PeriodSearch(log, path, window).ofTable(rows, wanted, commit -> {
             if (searched.stream().noneMatch(earlier -> earlier.contains(path.at(commit.lsn())))) {
                 count += commit.tables().isEmpty() ? 0 : 1;
                 largest.forEach(kept -> kept.accept(commit));

@@ -35,7 +35,7 @@ public record TimeWindow(Instant from, Instant to) {
 
     /**
      * Returns the end of the last segment whose transactions all ended before the period, or {@link Lsn#INVALID} if there is no such segment. A transaction
-     * of the period may have earlier records; {@link WindowSearch} finds these.
+     * of the period may have earlier records; {@link PeriodSearch} finds these.
      */
     public Lsn begin(ArchivedLog log, ArchivedPath path) {
         // The index answers for several segments together, and only some of them may match. So each segment is checked

@@ -83,7 +83,7 @@ public final class TransactionSearch {
         Comparator<Share> biggestFirst = Comparator.comparingLong(Share::bytes).reversed();
         awaitEach(
                 log.forwards(
-                        new WindowSearch(log, path, window).spans(),
+                        new PeriodSearch(log, path, window).spans(),
                         facts -> !facts.transactions().isEmpty()),
                 found -> {
                     found.facts()

@@ -7,7 +7,7 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.postgres.wal.WalRecord;
-import io.tidemark.pipeline.postgres.wal.heap.InvalidDatabase;
+import io.tidemark.pipeline.postgres.wal.heap.CatalogChanges;
 import io.tidemark.pipeline.postgres.wal.log.LogFacts;
 import io.tidemark.pipeline.postgres.wal.rmgr.EndRecord;
 import io.tidemark.pipeline.repository.catalog.log.ArchivedLog;
@@ -84,7 +84,7 @@ final class DatabaseDrop {
 
     private @Nullable Lsn mark(WalRecord record) {
         return record.start().lsn().isBefore(removal.lsn())
-                        && InvalidDatabase.of(record).orElse(0) == removal.database()
+                        && CatalogChanges.invalidatedDatabase(record).orElse(0) == removal.database()
                 ? record.start().lsn()
                 : null;
     }

@@ -7,7 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Parses and writes names as SQL spells them: {@code shop.orders}, {@code "Odd Name"}, {@code crm.public."Orders"}. */
-public final class SqlIdentifiers {
+final class SqlIdentifiers {
     /** Names that need no quotes. SQL keywords match too, although SQL requires quotes for them. */
     private static final Pattern PLAIN = Pattern.compile("[\\p{Ll}_][\\p{Ll}\\p{Nd}_$]*");
 
@@ -94,7 +94,7 @@ public final class SqlIdentifiers {
         return at;
     }
 
-    public static String quote(String name) {
+    static String quote(String name) {
         return PLAIN.matcher(name).matches() ? name : '"' + name.replace("\"", "\"\"") + '"';
     }
 }

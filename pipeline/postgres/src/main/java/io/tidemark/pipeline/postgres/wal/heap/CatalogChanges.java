@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -81,6 +82,11 @@ public final class CatalogChanges {
     /** Returns whether an index entry has come without its row. The row is then in earlier records, and neither part gives a name alone. */
     public boolean lacksRow() {
         return lacksRow;
+    }
+
+    /** Returns the OID of the database that the record marks as invalid; empty for any other record. */
+    public static OptionalLong invalidatedDatabase(WalRecord record) {
+        return InvalidDatabase.of(record);
     }
 
     /** Returns the columns of the one row that a record inserts; empty for other records, and for one without block bytes. */

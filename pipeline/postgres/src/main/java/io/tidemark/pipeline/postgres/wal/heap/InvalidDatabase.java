@@ -16,15 +16,14 @@ import java.util.OptionalLong;
  * <p>Source: PostgreSQL 15 to 19, src/backend/commands/dbcommands.c, DATCONNLIMIT_INVALID_DB; heap_xlog_inplace
  * (heapam_xlog.c).
  */
-public final class InvalidDatabase {
+final class InvalidDatabase {
     private static final int IN_PLACE = 0x70;
     private static final int CONNECTION_LIMIT_AT = 80;
     private static final int INVALID = -2;
 
     private InvalidDatabase() {}
 
-    /** Returns the OID of the database that the record marks as invalid; empty for any other record. */
-    public static OptionalLong of(WalRecord record) {
+    static OptionalLong of(WalRecord record) {
         if (!record.blockBytes().hasRemaining()
                 || !record.resourceManager().equals(RmgrId.HEAP)
                 || (record.operation() & IN_PLACE) != IN_PLACE

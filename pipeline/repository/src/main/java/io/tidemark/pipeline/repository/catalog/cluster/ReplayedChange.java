@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.repository.catalog.cluster;
 
+import io.tidemark.pipeline.postgres.wal.heap.CatalogChanges;
 import io.tidemark.pipeline.postgres.wal.RmgrId;
 import io.tidemark.pipeline.postgres.wal.TdeOperation;
 import io.tidemark.pipeline.postgres.wal.WalRecord;
-import io.tidemark.pipeline.postgres.wal.heap.InvalidDatabase;
 import io.tidemark.pipeline.postgres.wal.rmgr.EndRecord;
 import io.tidemark.pipeline.postgres.wal.rmgr.MainData;
 import io.tidemark.pipeline.postgres.wal.rmgr.ObjectData;
@@ -62,7 +62,7 @@ record ReplayedChange(Kind kind, long owner, long number) {
     /** Returns what a record changes. That is nothing for most records. */
     static List<ReplayedChange> in(WalRecord record) {
         RmgrId manager = record.resourceManager();
-        OptionalLong invalid = InvalidDatabase.of(record);
+        OptionalLong invalid = CatalogChanges.invalidatedDatabase(record);
         ByteBuffer main = record.mainData().slice().order(ByteOrder.LITTLE_ENDIAN);
         if (invalid.isPresent()) {
             return List.of(Kind.DATABASE.of(invalid.getAsLong()));

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * is from second 10 to 20.
  */
 @Tag("slow")
-final class WindowSearchTest {
+final class PeriodSearchTest {
     private static final Instant NOON = Instant.parse("2026-11-22T12:00:00Z");
     private static final int DATABASE = 5;
     private static final int ORDERS = 16_400;
@@ -93,8 +93,8 @@ final class WindowSearchTest {
         Inventory inventory = new Inventory(archive.objects(), MadeArchive.SYSTEM);
         ArchivedPath path = ArchivedPath.all(archive.log(), inventory, new WalEnds(archive.log()).spans(null))
                 .get(0);
-        WindowSearch search =
-                new WindowSearch(archive.log(), path, new TimeWindow(NOON.plusSeconds(10), NOON.plusSeconds(20)));
+        PeriodSearch search =
+                new PeriodSearch(archive.log(), path, new TimeWindow(NOON.plusSeconds(10), NOON.plusSeconds(20)));
         List<String> found = new ArrayList<>();
 
         search.ofTable(

@@ -29,7 +29,7 @@ import reactor.core.publisher.Flux;
  * Answers which transactions a period of time has on one path, and what they have done to a table. A transaction belongs to the period in which it commits, with all
  * its records, however early it wrote them. For one thread; the methods block.
  */
-public final class WindowSearch {
+public final class PeriodSearch {
     private final ArchivedLog log;
     private final ArchivedPath path;
     private final TimeWindow window;
@@ -40,7 +40,7 @@ public final class WindowSearch {
     /** Where the first and the last commit of the period begin, whatever they have changed. */
     public record Commits(Lsn first, Lsn last) {}
 
-    public WindowSearch(ArchivedLog log, ArchivedPath path, TimeWindow window) {
+    public PeriodSearch(ArchivedLog log, ArchivedPath path, TimeWindow window) {
         this.log = log;
         this.path = path;
         this.window = window;
@@ -53,7 +53,7 @@ public final class WindowSearch {
     private Lsn findFirstRecord() {
         AtomicReference<LogFacts.@Nullable XidRange> oldest = new AtomicReference<>();
         awaitEach(
-                log.forwards(path.between(begin, end), facts -> facts.xids() != null && mayHaveAnEnd(facts)),
+                log.forwards(path.between(begin, end), facts -> facts.xids() != null && mayHaveCommitInWindow(facts)),
                 found -> oldest.accumulateAndGet(
                         found.facts().xids(),
                         (known, next) -> known == null || isOlder(requireNonNull(next), known) ? next : known));
@@ -73,7 +73,7 @@ public final class WindowSearch {
         return !other.wraps() && (one.wraps() || (int) (one.least() - other.least()) < 0);
     }
 
-    private boolean mayHaveAnEnd(LogFacts facts) {
+    private boolean mayHaveCommitInWindow(LogFacts facts) {
         LogFacts.Ends ends = facts.ends();
         return facts.mayLackAnEnd()
                 || (ends != null
@@ -117,7 +117,7 @@ public final class WindowSearch {
         });
     }
 
-    /** Returns whether the archive has no end of a transaction after the period. */
+    /** Returns whether the archive has no commit or abort after the period. */
     public boolean reachesTheEnd() {
         return end.equals(LogSpan.END);
     }
@@ -128,8 +128,8 @@ public final class WindowSearch {
             return Optional.empty();
         }
         List<LogSpan> spans = path.between(begin, end);
-        NavigableSet<Lsn> first = commitsOfFirst(log.forwards(spans, this::mayHaveAnEnd));
-        NavigableSet<Lsn> last = commitsOfFirst(log.backwards(spans, this::mayHaveAnEnd));
+        NavigableSet<Lsn> first = commitsOfFirst(log.forwards(spans, this::mayHaveCommitInWindow));
+        NavigableSet<Lsn> last = commitsOfFirst(log.backwards(spans, this::mayHaveCommitInWindow));
         return first.isEmpty() || last.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Commits(first.first(), last.last()));
