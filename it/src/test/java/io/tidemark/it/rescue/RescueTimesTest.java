@@ -68,11 +68,10 @@ final class RescueTimesTest {
             for (int step : List.of(1, 15_000)) {
                 String ids = "id IN (SELECT i * " + step + " FROM generate_series(1, 1000) i)";
                 String xid = UndoBench.commit(session, "UPDATE item SET price = 0 WHERE " + ids);
-                String command =
-                        bench.typed("--undo", "--xid=" + xid, "--database=shop", "--out=-") + " | cat >undo.sql";
+                String command = bench.typed("--undo", "--xid=" + xid, "--database=shop", "--out=undo.sql");
                 for (int round = 0; round < ROUNDS; round++) {
-                    long without = millis(bench, command.replaceFirst("^\\S+", older));
-                    long with = millis(bench, command);
+                    long without = millis(bench, "rm -f undo.sql; " + command.replaceFirst("^\\S+", older));
+                    long with = millis(bench, "rm undo.sql; " + command);
                     System.out.println(
                             "rows " + step + " apart: " + with + " ms, and " + without + " ms without a proof");
                 }
