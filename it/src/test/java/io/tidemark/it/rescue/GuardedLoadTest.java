@@ -1,11 +1,12 @@
 package io.tidemark.it.rescue;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.pipeline.demo.scratch.Programs;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -23,7 +24,7 @@ final class GuardedLoadTest {
     private final UndoBench bench;
 
     GuardedLoadTest(TestEnvironment environment) throws SQLException {
-        bench = new UndoBench(environment, Cluster.of(environment), 16);
+        bench = new UndoBench(environment, Cluster.encrypted(environment), 16);
     }
 
     @AfterAll
@@ -32,7 +33,6 @@ final class GuardedLoadTest {
     }
 
     private Connection database(String name) throws SQLException {
-        assumeTrue(bench.cluster.isEncrypted(), "needs: -Dtidemark.encrypted=true");
         Connection session = bench.newDatabase(name, "UTF8");
         Cluster.execute(session, """
                 SET maintenance_work_mem = '64MB'; SET max_parallel_maintenance_workers = 0;
@@ -101,6 +101,27 @@ final class GuardedLoadTest {
             assertThat(csv.output()).contains("temp_file_limit=0");
             bench.load(csv);
             requireNoTemporaryFile("crm");
+        }
+    }
+
+    @Test
+    void historyOfRows_putsNoValueAndNoKeyIntoAFile() throws SQLException, IOException {
+        try (Connection session = bench.newDatabase("clinic", "UTF8")) {
+            Cluster.execute(
+                    session,
+                    "CREATE TABLE patient (id integer PRIMARY KEY, credit integer); INSERT INTO patient VALUES (42, 1)");
+            bench.cluster.backup(bench.server);
+            String xid = UndoBench.commit(session, "UPDATE patient SET credit = 0");
+            String command = bench.typed("--undo", "--xid=" + xid, "--dry-run");
+
+            assertThat(bench.shell(command + " --where 'id = 42' >values").exit())
+                    .isEqualTo(8);
+            bench.must(command + " >list");
+
+            assertThat(bench.files.resolve("values")).isEmptyFile();
+            assertThat(Files.readString(bench.files.resolve("list")))
+                    .contains("credit", "Keys are left out")
+                    .doesNotContain("(42)");
         }
     }
 }

@@ -1,14 +1,11 @@
 package io.tidemark.it.rescue;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.PgTde;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.pipeline.demo.scratch.Programs;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -136,24 +133,6 @@ final class RowHistoryTest {
                         .errors())
                 .contains("no row that matches --where");
         assertThat(bench.files.resolve("guest.sql")).doesNotExist();
-    }
-
-    @Test
-    void withPgTde_noValueAndNoKeyGoesIntoAFile() throws SQLException, IOException {
-        assumeTrue(bench.cluster.isEncrypted(), "needs: -Dtidemark.encrypted=true");
-        create("patient");
-        String from = now();
-        Cluster.execute(session, "UPDATE patient SET credit = 0 WHERE customer_id = 42");
-
-        assertThat(bench.shell(period("patient", from, "--where=customer_id = 42") + " --dry-run >values")
-                        .exit())
-                .isEqualTo(8);
-        bench.must(period("patient", from) + " --dry-run >list");
-
-        assertThat(bench.files.resolve("values")).isEmptyFile();
-        assertThat(Files.readString(bench.files.resolve("list")))
-                .contains("credit", "Keys are left out")
-                .doesNotContain("(42)");
     }
 
     /** The rows have NULLs, short, long and stored-away values, a dropped and an added column, and move between pages. */
