@@ -113,6 +113,8 @@ final class EnforcedEncryptionTest {
                 bench.rescue(0, "--before=drop table shop.orders", "--table=shop.events", "--out=events.sql")
                         .output());
 
+        assertThat(bench.shell(asOwner + orders).errors()).contains("GRANT SET ON PARAMETER temp_file_limit TO app");
+        Cluster.execute(session, "GRANT SET ON PARAMETER temp_file_limit TO app");
         assertThat(bench.must(asOwner + orders).errors()).doesNotContain("WARNING");
         Programs.Outcome refused = bench.shell(asOwner + events);
         assertThat(refused.exit()).isNotZero();

@@ -34,7 +34,7 @@ final class OldRowsTest {
     private Connection withOldRows(String database) throws SQLException {
         Connection session = bench.newDatabase(database, "UTF8");
         Cluster.execute(session, """
-                CREATE ROLE %s; GRANT ALL ON SCHEMA public TO %<s; SET ROLE %<s;
+                CREATE ROLE %s; GRANT ALL ON SCHEMA public TO %<s; GRANT SET ON PARAMETER temp_file_limit TO %<s; SET ROLE %<s;
                 CREATE DOMAIN amount AS integer;
                 CREATE TABLE parent (a integer, b text, PRIMARY KEY (a, b));
                 CREATE TABLE child (id integer PRIMARY KEY, b text, a integer, n amount);

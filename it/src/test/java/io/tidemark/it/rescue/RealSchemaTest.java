@@ -116,7 +116,13 @@ final class RealSchemaTest {
     void rows_comeBackAsTheyWere_andEachTriggerKeepsItsState() {
         String copy = copyOfCrm("triggers", EMPTY);
 
-        assertSucceeds(load(copy, "-1", "-c", "SET ROLE app", "-f", "rows.sql"));
+        assertSucceeds(load(
+                copy,
+                "-1",
+                "-c",
+                (cluster.isEncrypted() ? "GRANT SET ON PARAMETER temp_file_limit TO app; " : "") + "SET ROLE app",
+                "-f",
+                "rows.sql"));
 
         assertSameAsCrm(copy, rows("deposit", "entry", "balance", "place", "spread", "paint") + TRIGGERS);
     }
@@ -149,7 +155,8 @@ final class RealSchemaTest {
         String copy = copyOfCrm("dropped", DROP);
 
         // pg_tde would refuse to attach the first partition of a table.
-        String privilege = cluster.isEncrypted() ? "GRANT SET ON PARAMETER " + PgTde.ENFORCE + " TO app; " : "";
+        String privilege =
+                cluster.isEncrypted() ? "GRANT SET ON PARAMETER temp_file_limit, " + PgTde.ENFORCE + " TO app; " : "";
         assertSucceeds(load(copy, "-1", "-c", privilege + "SET ROLE app", "-f", "tables.sql"));
 
         assertSameAsCrm(

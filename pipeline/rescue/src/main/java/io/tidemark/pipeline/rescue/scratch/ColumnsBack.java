@@ -171,8 +171,7 @@ final class ColumnsBack {
 
     /** Returns the statements that the user runs. */
     String call() {
-        return (LoadGuard.isNeeded(session) ? LoadGuard.forCommand(LoadGuard.WithoutPrivilege.FAIL) + " " : "")
-                + "CALL " + procedure() + "()";
+        return (LoadGuard.isNeeded(session) ? LoadGuard.forCommand() + " " : "") + "CALL " + procedure() + "()";
     }
 
     /** Returns descriptions of what comes back with the columns. */

@@ -23,17 +23,15 @@ public final class LoadGuard {
     public static final String WAY_ON = "raise work_mem and maintenance_work_mem in the command, and run it again."
             + " If the server's temporary files are on an encrypted disk, you can remove " + LIMIT + " instead";
 
-    private static final String REQUIRED = "SET LOCAL " + LIMIT + ";";
-
-    private static final String IF_ALLOWED =
-            "DO $g$BEGIN IF pg_catalog.has_parameter_privilege($$temp_file_limit$$, $$SET$$) THEN " + REQUIRED
-                    + " ELSE RAISE WARNING $$this role may not set temp_file_limit, so a sort beyond work_mem would write unencrypted files$$; END IF; END$g$;";
-
-    /** What happens if the role may not set the limit. The owner of a table needs a GRANT for that. */
-    public enum WithoutPrivilege {
-        FAIL,
-        WARN
-    }
+    /** The owner of a table needs a GRANT for the limit. */
+    private static final String REQUIRE_PRIVILEGE = """
+        DO $$ BEGIN
+            IF NOT pg_catalog.has_parameter_privilege('temp_file_limit', 'SET') THEN
+                RAISE insufficient_privilege USING MESSAGE = 'this role may not forbid temporary files, which pg_tde does not encrypt; nothing was changed',
+                    HINT = pg_catalog.format('Run the script as a superuser, or after GRANT SET ON PARAMETER temp_file_limit TO %I.', current_user);
+            END IF;
+        END $$;
+        """;
 
     private LoadGuard() {}
 
@@ -55,18 +53,18 @@ public final class LoadGuard {
     }
 
     /** Returns statements for the beginning of a transaction, on one line and without single quotes. */
-    static String forCommand(WithoutPrivilege without) {
-        return statements(without, '"' + MEMORY + '"');
+    static String forCommand() {
+        return statements('"' + MEMORY + '"');
     }
 
     /** Returns the same as lines for psql, whose variable {@code work_mem} gives more memory. */
-    public static String forScript(WithoutPrivilege without) {
+    public static String forScript() {
         return "-- pg_tde encrypts temporary tables, but no temporary files. Give -v work_mem=4GB if the script fails with \"temp_file_limit\".\n"
-                + ScriptFrame.variable("work_mem", MEMORY) + statements(without, ":'work_mem'") + "\n";
+                + ScriptFrame.variable("work_mem", MEMORY) + REQUIRE_PRIVILEGE + statements(":'work_mem'") + "\n";
     }
 
-    private static String statements(WithoutPrivilege without, String memory) {
-        return (without == WithoutPrivilege.FAIL ? REQUIRED : IF_ALLOWED)
+    private static String statements(String memory) {
+        return "SET LOCAL " + LIMIT + ";"
                 + inMemory(memory).map(setting -> " SET LOCAL " + setting + ";").collect(Collectors.joining());
     }
 }

@@ -227,7 +227,7 @@ final class TableScript {
                 + ScriptFrame.variable("add_missing", "off")
                 + ScriptFrame.UNFINISHED
                 + ScriptFrame.SETTINGS
-                + (LoadGuard.isNeeded(session) ? LoadGuard.forScript(LoadGuard.WithoutPrivilege.WARN) : "")
+                + (LoadGuard.isNeeded(session) ? LoadGuard.forScript() : "")
                 + String.format(Locale.ROOT, SESSION, ScriptText.KEPT_PATH, literal(path()))
                 + EnforcedEncryption.AT_THE_BEGINNING
                 + ScriptFrame.functions()

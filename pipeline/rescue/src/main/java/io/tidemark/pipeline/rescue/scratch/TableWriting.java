@@ -264,7 +264,7 @@ final class TableWriting {
         return new TableExport.Load(
                 shown(first.columns()),
                 !TableKey.of(session, Long.toString(first.oid())).isEmpty(),
-                LoadGuard.isNeeded(session) ? LoadGuard.forCommand(LoadGuard.WithoutPrivilege.WARN) + " " : "",
+                LoadGuard.isNeeded(session) ? LoadGuard.forCommand() + " " : "",
                 made.isEmpty() ? null : made.get(0),
                 made.size() > 1 ? made : null,
                 lost.column().orElse(null),

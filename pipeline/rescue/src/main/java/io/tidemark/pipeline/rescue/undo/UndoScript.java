@@ -72,7 +72,7 @@ final class UndoScript {
                 .replace("-- FINISHED\n", EnumLabels.BACK + ScriptFrame.FINISHED)
                 .replace("-- SETTINGS\n", ScriptFrame.SETTINGS)
                 .replace("-- ENFORCED ENCRYPTION\n", EnforcedEncryption.FOR_TRANSACTION)
-                .replace("-- TEMPORARY FILES\n", LoadGuard.forScript(LoadGuard.WithoutPrivilege.FAIL))
+                .replace("-- TEMPORARY FILES\n", LoadGuard.forScript())
                 .replace("-- FUNCTIONS\n\n", functions)
                 .replace("-- ROW SECURITY\n", RowSecurity.guard(TABLES))
                 .replace("-- CONSTRAINTS\n", NotValidConstraints.variables("tidemark", TABLES, "false"))

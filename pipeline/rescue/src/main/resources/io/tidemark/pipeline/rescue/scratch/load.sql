@@ -74,9 +74,6 @@ BEGIN
             DELETE FROM pg_temp.tidemark_stage t WHERE EXISTS (SELECT FROM %1$s l WHERE %4$s OFFSET 0);
             SELECT 0::bigint$sql$, matching, key, t.relation::text, pg_temp.tidemark_xml(t, 't'), pg_temp.tidemark_xml(t, 'l'));
         left_out := count(*) FROM pg_temp.tidemark_conflict WHERE "table" = t.relation::text;
-    ELSIF @ENCRYPTED@ AND current_setting('temp_file_limit') <> '0' THEN
-        RAISE insufficient_privilege USING MESSAGE = format('%s has no key, and to compare its rows could write unencrypted files; nothing was changed', t.relation),
-            HINT = format('Run the script as a superuser, or after GRANT SET ON PARAMETER temp_file_limit TO %I.', current_user);
     ELSE
         others := pg_temp.tidemark_ask(t, $sql$
             DELETE FROM pg_temp.tidemark_stage WHERE ctid IN (
