@@ -57,7 +57,7 @@ final class DrawnPeriod {
         REPLACE_COLUMN(Harm.WITHIN_AND_AFTER, "ALTER TABLE @.item DROP note, ADD note text"),
         NEW_TYPE(Harm.WITHIN_AND_AFTER, "ALTER TABLE @.item ALTER note TYPE varchar(40)"),
         SAME_TYPE(Harm.WITHIN_AND_AFTER, "ALTER TABLE @.item ALTER note TYPE text USING upper(note)"),
-        RENAME_COLUMN(Harm.WITHIN_AND_AFTER, "ALTER TABLE @.item RENAME n TO m; ALTER TABLE @.item ADD n integer"),
+        RENAME_COLUMN(Harm.WITHIN_AND_AFTER, "ALTER TABLE @.item RENAME note TO old; ALTER TABLE @.item ADD note text"),
         DETACH(Harm.WITHIN_AND_AFTER, "ALTER TABLE @.item DETACH PARTITION @.third"),
         DROP_CHILD(Harm.WITHIN_AND_AFTER, "DROP TABLE @.third");
 
