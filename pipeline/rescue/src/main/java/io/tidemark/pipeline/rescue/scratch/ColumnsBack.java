@@ -197,7 +197,7 @@ final class ColumnsBack {
             all.add("the last command, for a superuser, gives back what transaction " + commit.xid() + " has "
                     + (dropped.isEmpty() ? "" : "dropped: " + dropped + (altered.isEmpty() ? "" : "; and "))
                     + (altered.isEmpty() ? "" : "altered: " + altered) + ". It locks the tables. Read its warnings");
-            all.add("if you do not run it, DROP PROCEDURE " + procedure());
+            all.add("if you do not run it, drop the procedure " + procedure());
         }
         return all;
     }
@@ -241,7 +241,7 @@ final class ColumnsBack {
                 steps,
                 procedure(),
                 literal("pg_tde does not encrypt temporary files, so " + LoadGuard.WAY_ON + "."));
-        return "DROP PROCEDURE IF EXISTS " + procedure() + "();\nCREATE PROCEDURE " + procedure()
+        return "CREATE PROCEDURE " + procedure()
                 + "() LANGUAGE plpgsql SET standard_conforming_strings = on AS " + ScriptText.dollarQuoted(body)
                 + ";\n";
     }
