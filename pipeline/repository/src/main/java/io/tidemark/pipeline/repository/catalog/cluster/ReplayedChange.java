@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.repository.catalog.cluster;
 
-import io.tidemark.pipeline.postgres.wal.heap.CatalogChanges;
 import io.tidemark.pipeline.postgres.wal.RmgrId;
 import io.tidemark.pipeline.postgres.wal.TdeOperation;
 import io.tidemark.pipeline.postgres.wal.WalRecord;
+import io.tidemark.pipeline.postgres.wal.heap.CatalogChanges;
 import io.tidemark.pipeline.postgres.wal.rmgr.EndRecord;
 import io.tidemark.pipeline.postgres.wal.rmgr.MainData;
 import io.tidemark.pipeline.postgres.wal.rmgr.ObjectData;
