@@ -1,5 +1,6 @@
 package io.tidemark.it.rescue;
 
+import io.tidemark.it.cluster.PgTde;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.it.cluster.Cluster;
@@ -101,6 +102,23 @@ final class GuardedLoadTest {
             assertThat(csv.output()).contains("temp_file_limit=0");
             bench.load(csv);
             requireNoTemporaryFile("crm");
+        }
+    }
+
+    @Test
+    void undoOfAPlainTable_readsTheEncryptedOnesThatReferToIt_inMemory() throws SQLException {
+        try (Connection session = database("bank")) {
+            Cluster.execute(session, PgTde.UNENFORCED + """
+                    SET work_mem = '64MB'; CREATE TABLE issued (number text PRIMARY KEY) USING heap;
+                    INSERT INTO issued SELECT 'old ' || i FROM generate_series(1, 100) i;
+                    ALTER TABLE acme.card ADD FOREIGN KEY (number) REFERENCES issued NOT VALID""");
+            bench.cluster.backup(bench.server);
+            String xid = UndoBench.commit(session, "INSERT INTO issued SELECT generate_series(1, 20000)");
+
+            bench.must(bench.typed("--undo", "--xid=" + xid, "--out=-") + " | " + bench.psqlFor("bank"));
+
+            assertThat(Cluster.text(session, "SELECT count(*) FROM issued")).isEqualTo("100");
+            requireNoTemporaryFile("bank");
         }
     }
 

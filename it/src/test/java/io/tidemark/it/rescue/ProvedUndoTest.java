@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The two states decide what an undo sets back. It gives the earlier state, or refuses and names what it cannot explain. */
+/** An undo gives the tables the rows that they had before, or it refuses and names the changes that it cannot explain. */
 @ExtendWith(TestEnvironment.Provided.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ProvedUndoTest {

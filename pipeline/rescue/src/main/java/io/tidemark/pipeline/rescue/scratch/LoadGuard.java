@@ -45,7 +45,7 @@ public final class LoadGuard {
     }
 
     /** Returns whether the database has encrypted tables. A load reads other tables too, for foreign keys and materialized views. Blocks. */
-    static boolean isNeeded(PostgresConnection session) {
+    public static boolean isNeeded(PostgresConnection session) {
         return !awaitList(
                         session.rows(
                                 "SELECT FROM pg_class c JOIN pg_am a ON a.oid = relam WHERE starts_with(amname, 'tde_heap') LIMIT 1"))

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.rescue.undo;
 
+import io.tidemark.pipeline.postgres.wal.log.RelationLengths;
 import static io.tidemark.pipeline.base.control.Await.awaitDone;
 import static io.tidemark.pipeline.base.control.Await.awaitList;
 import static io.tidemark.pipeline.rescue.scratch.ScratchServer.value;
@@ -214,6 +215,11 @@ public record LoggedTransaction(
         public void accept(WalRecord record) {
             if (record.start().lsn().equals(last)) {
                 commit = EndRecord.commit(record).orElse(null);
+            }
+            if (trail != null && xids.contains(record.xid())) {
+                RelationLengths.Length.truncatedBy(record)
+                        .filter(length -> length.pages() == 0)
+                        .ifPresent(length -> trail.addEmptied(record, length));
             }
             if (RowChange.Kind.of(record.resourceManager().number(), record.operation()) == null
                     || record.start().lsn().isAfter(last)) {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param altered the tables whose old state has to be loaded beside today's
  * @param dropped those that can come back under their own names
  * @param withRows those whose rows an undo sets back
- * @param alteredWithRows those in which an undo sets back only the columns that DDL has left alone
+ * @param alteredWithRows altered tables whose rows the transaction has changed too
  * @param rest what none of these ways reverses, each as a sentence without its subject
  */
 public record Migration(

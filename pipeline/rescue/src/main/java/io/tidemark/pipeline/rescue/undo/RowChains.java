@@ -10,7 +10,7 @@ import java.util.Set;
  * the differences between the two states. A place is as in {@link RowTrail}. Blocks.
  */
 final class RowChains {
-    // The marks of a version, which it passes on to the next one.
+    // These bits say who has changed a row so far. Each version of the row inherits them from the one before.
     private static final long UNDONE = 1;
     private static final long STAYING = 2;
     private static final long INSERTED_BY_STAYING = 4;
@@ -68,6 +68,10 @@ final class RowChains {
         if ((marks & UNDONE) != 0) {
             remaining.merge(RowTrail.fileOf(to), 1L, Long::sum);
         }
+    }
+
+    void emptied(long file) {
+        remaining.remove(file);
     }
 
     void deleted(long marks) {

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.rescue.undo;
 
+import java.util.LinkedHashSet;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.postgres.wal.encoding.ServerEncoding;
 import io.tidemark.pipeline.rescue.undo.RowVersions.Version;
@@ -22,7 +23,7 @@ final class RowPairs implements AutoCloseable {
     /** Sets a new version without a known origin apart from an old one that had the same place. */
     private static final long WITHOUT_ORIGIN = 1L << 62;
 
-    // What is known about a new version, as bits.
+    // These bits say whether a new version meets --where, has an old version, and goes into the script.
     private static final long MATCHES = 1;
     private static final long PAIRED = 2;
     private static final long CHOSEN = 4;
@@ -73,7 +74,7 @@ final class RowPairs implements AutoCloseable {
         final Set<String> changed = new HashSet<>();
 
         /** The columns that are set back. */
-        List<String> chosen = List.of();
+        Set<String> chosen = Set.of();
 
         /** The other columns in which matching rows differ. */
         final Set<String> notSetBack = new HashSet<>();
@@ -161,7 +162,7 @@ final class RowPairs implements AutoCloseable {
         counts.columns = counts.table.columnNames();
         counts.oldColumns = was.columnNames();
         counts.columns.forEach(name -> counts.oldPositions.put(name, counts.oldColumns.indexOf(name)));
-        counts.chosen = columns.of(counts.table);
+        counts.chosen = new LinkedHashSet<>(columns.of(counts.table));
         counts.isRewritten = !was.file().equals(now.file()) && !ddl.truncates(now);
     }
 

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.rescue.undo;
 
+import io.tidemark.pipeline.postgres.wal.log.RelationLengths;
 import io.tidemark.crypto.postgres.ForkNumber;
 import io.tidemark.crypto.postgres.RelFileLocator;
 import io.tidemark.pipeline.postgres.wal.BlockReference;
@@ -43,6 +44,9 @@ public final class RowTrail implements AutoCloseable {
 
     /** Stands there for a delete. */
     static final long DELETED = -5;
+
+    /** Stands there for a TRUNCATE of a file that the same transaction has made. PostgreSQL empties that file instead of making another. */
+    private static final long EMPTIED = -6;
 
     private static final int LINE_BITS = 12;
     private static final int FILE_SHIFT = Integer.SIZE + LINE_BITS;
@@ -164,6 +168,14 @@ public final class RowTrail implements AutoCloseable {
         }
     }
 
+    /** Takes a record of the transaction that cuts a file to no pages. */
+    void addEmptied(WalRecord record, RelationLengths.Length length) {
+        byNumber.stream()
+                .filter(file -> file.database() == length.database() && file.relation() == length.file())
+                .findFirst()
+                .ifPresent(file -> step(record, place(file, 0, 0), EMPTIED));
+    }
+
     private void step(WalRecord record, long from, long to) {
         numbers.add(from);
         numbers.add(to);
@@ -190,6 +202,12 @@ public final class RowTrail implements AutoCloseable {
         // The insert of a move is its transaction's next one in the same partitioned table.
         Map<List<Long>, Deque<Move>> moving = new HashMap<>();
         each(byFile, (table, from, to, xid) -> {
+            if (to == EMPTIED) {
+                if (chains != null) {
+                    chains.emptied(fileOf(from));
+                }
+                return;
+            }
             long earlier = from == INSERTED ? INSERTED : origins.get(from);
             long origin = earlier == NumberMap.NONE ? from : earlier;
             long marks = chains == null ? 0 : chains.leave(from, origin, xid);

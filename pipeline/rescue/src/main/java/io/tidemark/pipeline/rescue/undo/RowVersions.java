@@ -203,10 +203,7 @@ final class RowVersions {
         long file = work.trail().number(table.file());
         if (written != writtenAndNew
                 || (chains != null
-                        && (old < 0
-                                // A second TRUNCATE in one transaction empties the file in place.
-                                ? newPlaces.size() > chains.remaining(file)
-                                : newPlaces.size() != chains.remaining(file) || old != chains.oldRows(file)))) {
+                        && (newPlaces.size() != chains.remaining(file) || (old >= 0 && old != chains.oldRows(file))))) {
             throw unexplained.notThoseOfTheWal();
         }
     }

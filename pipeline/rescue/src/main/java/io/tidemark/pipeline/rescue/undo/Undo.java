@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.rescue.undo;
 
+import io.tidemark.pipeline.rescue.scratch.LoadGuard;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.postgres.Lsn;
@@ -55,7 +56,7 @@ public final class Undo implements TwoStates<Undo.Written> {
         }
     }
 
-    /** What is undone, with all that the WAL says about it. */
+    /** The transaction or period to undo, with its changes of rows and its DDL as the WAL has them. */
     public record Subject(Request request, LoggedTransaction transaction, RowTrail trail, KnownDdl ddl) {}
 
     /** Where the script goes, and what it does by default about conflicts. */
@@ -146,7 +147,7 @@ public final class Undo implements TwoStates<Undo.Written> {
                 before.in(tables.database(), session -> SourceSequence.of(session, UndoTable.oids(truncated)));
         OldOrphans orphans = before.in(
                 tables.database(), session -> new OldOrphans(before, session, UndoTable.oids(tables.covered())));
-        boolean isEncrypted = tables.covered().stream().anyMatch(UndoTable::isEncrypted);
+        boolean isEncrypted = before.in(tables.database(), LoadGuard::isNeeded);
         try (ExportOutput.Draft draft = script.output().draft(place)) {
             UndoScript out = new UndoScript(
                     draft.out(),

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.search.rows;
 
+import java.util.Map;
 import static io.tidemark.pipeline.base.control.Await.awaitDone;
 import static io.tidemark.pipeline.base.control.Await.awaitEach;
 
@@ -42,15 +43,13 @@ record DdlOfCommit(ArchivedLog log, List<LogSpan> way, Stretch stretch, Lsn comm
             return List.of();
         }
         Inheritance inheritance = parents(names);
+        Map<Boolean, Set<TableNames.Id>> byDrop = ofTables.stream()
+                .collect(Collectors.partitioningBy(
+                        one -> one.action() == Ddl.Action.DROPPED,
+                        Collectors.mapping(one -> one.relation().id(), Collectors.toSet())));
         return ofTables.stream()
-                .filter(one -> {
-                    Set<TableNames.Id> changedAlike = ofTables.stream()
-                            .filter(other ->
-                                    (other.action() == Ddl.Action.DROPPED) == (one.action() == Ddl.Action.DROPPED))
-                            .map(other -> other.relation().id())
-                            .collect(Collectors.toSet());
-                    return inheritance.everAbove(one.relation().id()).stream().anyMatch(changedAlike::contains);
-                })
+                .filter(one -> inheritance.everAbove(one.relation().id()).stream()
+                        .anyMatch(byDrop.getOrDefault(one.action() == Ddl.Action.DROPPED, Set.of())::contains))
                 .toList();
     }
 

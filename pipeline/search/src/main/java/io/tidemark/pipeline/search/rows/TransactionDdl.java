@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.search.rows;
 
+import java.util.Set;
 import io.tidemark.pipeline.search.names.Ddl;
 import java.util.List;
 import java.util.stream.Stream;
@@ -22,7 +23,8 @@ public record TransactionDdl(List<Ddl> relations, List<Ddl> inherited, List<Stri
 
     /** Returns the changes that a statement has named. */
     public List<Ddl> own() {
-        return relations.stream().filter(one -> !inherited.contains(one)).toList();
+        Set<Ddl> ofChildren = Set.copyOf(inherited);
+        return relations.stream().filter(one -> !ofChildren.contains(one)).toList();
     }
 
     /** Returns one line for each change, such as {@code dropped view shop.public.revenue}. */

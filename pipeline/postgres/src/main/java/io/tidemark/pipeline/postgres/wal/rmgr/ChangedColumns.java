@@ -21,13 +21,11 @@ final class ChangedColumns {
     /** The number of the cache ATTNUM. */
     private static final int BY_NUMBER = 7;
 
-    private static final int MOST_COLUMNS = 1600;
-
     /** The number of each column, by its part of the hash. */
     private static final Map<Integer, Integer> NUMBERS = new HashMap<>();
 
     static {
-        IntStream.rangeClosed(1, MOST_COLUMNS)
+        IntStream.rangeClosed(1, DroppedColumns.MOST_COLUMNS)
                 .forEach(number -> NUMBERS.put(Integer.rotateLeft(ChangedRows.hash(number), Byte.SIZE), number));
     }
 

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * common/hashfn.c, hash_bytes.
  */
 final class DroppedColumns {
-    private static final int MOST_COLUMNS = 1600;
+    static final int MOST_COLUMNS = 1600;
     private static final int STEP = 12;
     private static final int[] MIXING = {4, 6, 8, 16, 19, 4};
     private static final int[] FINISHING = {14, 11, 25, 16, 4, 14, 24};
