@@ -1,266 +1,249 @@
 package io.tidemark.it.restore;
 
-import static io.tidemark.it.cluster.Cluster.execute;
-import static io.tidemark.it.cluster.Cluster.text;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import java.io.IOException;
+import java.nio.file.StandardOpenOption;
 
-import io.tidemark.it.cluster.Cluster;
-import io.tidemark.it.cluster.PgTde;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.pipeline.demo.scratch.PostgresServer;
 import io.tidemark.pipeline.demo.scratch.Programs;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import io.tidemark.it.child.Signals;
 
-/** No client gets into a started server before it is right. With {@code -Dtidemark.pg_tde} the server is encrypted. */
+import static io.tidemark.it.cluster.Cluster.execute;
+import static io.tidemark.it.cluster.Cluster.text;
+import io.tidemark.it.cluster.Cluster;
+import java.sql.Connection;
+
+/** A restored server is closed or right after each failure, and the same command finishes it. */
 @ExtendWith(TestEnvironment.Provided.class)
 final class FirstClientTest {
-    private static final String WORDS = "SELECT chr(97 + i % 26) || i FROM generate_series(1, 20000) i";
+    private static final String CLOSED = "stays closed until its restore has finished";
 
+    private final Hazards hazards;
     private final Cluster cluster;
-    private PostgresServer origin;
-    private PostgresServer copy;
+    private final PostgresServer origin;
+    private final PostgresServer copy;
 
     FirstClientTest(TestEnvironment environment) {
-        cluster = System.getProperty("tidemark.pg_tde") == null
-                ? Cluster.of(environment)
-                : Cluster.encrypted(environment);
-    }
-
-    @BeforeEach
-    void start() {
-        cluster.initRepositories();
-        origin = cluster.newServer(Map.of("listen_addresses", "127.0.0.1", "wal_level", "logical"));
-        origin.start();
-        cluster.newDirectory("copy");
-        copy = cluster.serverOn("copy");
-        copy.choosePort();
+        hazards = new Hazards(environment);
+        cluster = hazards.cluster;
+        origin = hazards.origin;
+        copy = hazards.newCopy("copy");
     }
 
     @AfterEach
     void close() {
-        cluster.close();
+        hazards.close();
     }
 
-    private String[] restore(String... more) {
-        List<String> words = new ArrayList<>(List.of(more));
-        words.addAll(
-                List.of("--to", copy.dataDirectory().toString(), "--start", "--port", Integer.toString(copy.port())));
-        words.addAll(List.of("--set", "cluster.prod.connection=" + cluster.connection(origin)));
-        words.add("--pg-bin=" + cluster.postgres(cluster.major()).resolve("bin"));
-        return words.toArray(String[]::new);
+    private String[] started(String... more) {
+        return hazards.restore(copy, Stream.concat(Stream.of("--start"), Stream.of(more)).toArray(String[]::new));
     }
 
-    /** Runs a restore while a client tries a statement every 50 ms, and returns its output. */
-    private String restoredBeside(String statement, String... words) {
-        ScheduledExecutorService client = Executors.newSingleThreadScheduledExecutor();
-        var unused = client.scheduleWithFixedDelay(
-                () -> {
-                    try (Connection session = copy.connect()) {
-                        execute(session, statement);
-                    } catch (SQLException refused) {
-                        // That is what should happen.
-                    }
-                },
-                0,
-                50,
-                TimeUnit.MILLISECONDS);
-        try {
-            return cluster.run("restore", words).said();
-        } finally {
-            client.shutdownNow();
-        }
-    }
-
-    /** The catalog then says that the indexes were built in the order of numbers, by a library of another version. */
-    private void backUpIndexesOfAnotherOrder(String... statements) throws SQLException {
+    private void inOrigin(String... statements) throws SQLException {
         try (Connection session = origin.connect()) {
-            assumeTrue(
-                    text(session, "SELECT count(*) > 1 FROM pg_collation WHERE collprovider = 'i'")
-                            .equals("t"),
-                    "needs: a PostgreSQL with ICU");
-            execute(session, "CREATE COLLATION aged (provider = icu, locale = 'en-u-kn-true')");
-            execute(session, "CREATE TABLE words (word text COLLATE aged PRIMARY KEY); INSERT INTO words " + WORDS);
-            execute(
-                    session,
-                    "CREATE TABLE letters (letter text COLLATE aged PRIMARY KEY); INSERT INTO letters VALUES ('a'), ('b')");
             for (String statement : statements) {
                 execute(session, statement);
             }
-            execute(
-                    session,
-                    "UPDATE pg_collation SET collversion = '1.2', "
-                            + (cluster.major() < 17 ? "colliculocale" : "colllocale")
-                            + " = 'en' WHERE collname = 'aged'");
-        }
-        cluster.backup(origin);
-    }
-
-    private void requireRightIndex() throws SQLException {
-        try (Connection session = copy.connect()) {
-            execute(session, "SET enable_seqscan = off; SET enable_hashjoin = off; SET enable_mergejoin = off");
-            assertThat(text(
-                            session,
-                            "SELECT count(*) FROM (" + WORDS
-                                    + ") all_ (one) WHERE EXISTS (SELECT FROM words WHERE word = one)"))
-                    .isEqualTo("20000");
-            assertThat(text(session, "SELECT count(*) FROM words")).isEqualTo("20000");
-            assertThat(text(session, "SELECT collversion FROM pg_collation WHERE collname = 'aged'"))
-                    .isNotEqualTo("1.2");
         }
     }
 
-    @Test
-    void indexInAnotherOrder_isRebuilt_beforeAClientCanAddDuplicates() throws Exception {
-        backUpIndexesOfAnotherOrder();
-
-        String said = restoredBeside("INSERT INTO words " + WORDS + " ON CONFLICT DO NOTHING", restore());
-
-        assertThat(said.replaceAll("\\s+", " ")).contains("1 of 2 indexes had to be rebuilt: public.words_pkey");
-        requireRightIndex();
+    private void archive() throws SQLException {
+        try (Connection session = origin.connect()) {
+            Cluster.archiveEverything(session);
+        }
     }
 
     @Test
     void indexThatCannotBeRebuilt_keepsTheServerClosed_alsoAfterAKill_untilTheSameCommandFinishes() throws Exception {
-        backUpIndexesOfAnotherOrder(
+        hazards.sortInAnotherOrder(
                 "UPDATE pg_index SET indisunique = false WHERE indexrelid = 'words_pkey'::regclass",
                 "INSERT INTO words VALUES ('b1')",
                 "UPDATE pg_index SET indisunique = true WHERE indexrelid = 'words_pkey'::regclass");
+        cluster.backup(origin);
 
-        assertThat(cluster.fails(7, "restore", restore()))
+        assertThat(cluster.fails(7, "restore", started()))
                 .contains("stays closed", "words_pkey", "delete the duplicates", "--open-at-once");
         Cluster.kill(copy);
-        assertThat(cluster.fails(7, "restore", restore())).contains("stays closed");
-        assertThatThrownBy(copy::connect).hasMessageContaining("stays closed until its restore has finished");
+        copy.start();
+        assertThatThrownBy(copy::connect).hasMessageContaining(CLOSED);
+        Matcher way = Pattern.compile("psql -h (\\S+) -p ([0-9]+)").matcher(cluster.fails(7, "restore", started()));
 
-        psql(
+        assertThat(way.find()).isTrue();
+        hazards.psql(
+                "user=postgres host=" + way.group(1) + " port=" + way.group(2),
                 "-c",
-                "SET enable_indexscan = off; SET enable_bitmapscan = off; DELETE FROM words WHERE ctid = (SELECT max(ctid) FROM words WHERE word = 'b1')");
-        cluster.run("restore", restore());
-        requireRightIndex();
-    }
-
-    private void psql(String... options) {
-        List<String> command = new ArrayList<>(List.of(
-                cluster.clients().resolve("psql").toString(),
-                "--set=ON_ERROR_STOP=1",
-                cluster.connection(copy) + " options='-c session_preload_libraries= -c local_preload_libraries='"));
-        command.addAll(List.of(options));
-        Programs.Outcome psql = cluster.programs().run(command, cluster.directory(), Duration.ofMinutes(1));
-        assertThat(psql.exit()).as(psql.said()).isZero();
+                "SET enable_indexscan = off; SET enable_bitmapscan = off; DELETE FROM words WHERE ctid = (SELECT max(ctid) FROM words WHERE word = 'b1')",
+                "-c",
+                "ALTER SYSTEM SET maintenance_work_mem = '70MB'");
+        assertThat(cluster.run("restore", started()).said()).contains("only finished the restore", "words_pkey");
+        Hazards.requireRightOrder(copy);
+        try (Connection session = copy.connect()) {
+            assertThat(text(session, "SELECT current_setting('hot_standby') || current_setting('max_worker_processes')"))
+                    .isEqualTo("on8");
+        }
     }
 
     @Test
-    void productionWithAnotherDefaultCollation_needsStart() throws Exception {
-        backUpIndexesOfAnotherOrder(
-                "CREATE DATABASE aged TEMPLATE template0 LOCALE_PROVIDER icu ICU_LOCALE 'de' COLLATION_VERSION '1.2'");
-        String[] plan = {
-            "--to=" + copy.dataDirectory(),
-            "--same-cluster",
-            "--dry-run",
-            "--set=cluster.prod.rehearse.pg-bin="
-                    + cluster.postgres(cluster.major()).resolve("bin")
-        };
-
-        assertThat(cluster.fails(8, "restore", plan))
-                .contains("database aged (version 1.2, here ", "--start", "--open-at-once");
-        cluster.run(
-                "restore",
-                Stream.concat(Stream.of(plan), Stream.of("--open-at-once")).toArray(String[]::new));
-    }
-
-    /** The origin reaches itself through a foreign partition, and subscribes to itself. */
-    private void backUpConnections() throws SQLException, IOException {
-        String password =
-                Files.readString(cluster.directory().resolve("password")).strip();
-        try (Connection session = origin.connect()) {
-            String user = text(session, "SELECT current_user");
-            execute(
-                    session,
-                    "CREATE EXTENSION postgres_fdw; CREATE EXTENSION dblink; CREATE TABLE old_orders AS SELECT 1 AS id, 10 AS total");
-            execute(
-                    session,
-                    "CREATE SERVER archive FOREIGN DATA WRAPPER postgres_fdw OPTIONS (host '127.0.0.1', port '"
-                            + origin.port() + "', dbname 'postgres')");
-            execute(
-                    session,
-                    "CREATE USER MAPPING FOR PUBLIC SERVER archive OPTIONS (user '" + user + "', password '" + password
-                            + "')");
-            execute(
-                    session,
-                    PgTde.UNENFORCED + "CREATE TABLE orders (id int, total int) PARTITION BY RANGE (id);"
-                            + " CREATE FOREIGN TABLE far PARTITION OF orders DEFAULT SERVER archive OPTIONS (table_name 'old_orders')");
-            execute(session, "CREATE PUBLICATION changes");
-            execute(session, "SELECT pg_create_logical_replication_slot('to_shop', 'pgoutput')");
-            execute(
-                    session,
-                    "CREATE SUBSCRIPTION to_shop CONNECTION 'host=127.0.0.1 port=" + origin.port()
-                            + " dbname=postgres user=" + user + " password=" + password
-                            + "' PUBLICATION changes WITH (connect = false)");
+    void databaseWithoutARecordedVersion_orWithoutConnections_isChecked() throws Exception {
+        inOrigin("CREATE DATABASE alpine TEMPLATE template0 LOCALE_PROVIDER icu ICU_LOCALE 'en-u-kn-true'");
+        try (Connection session = origin.connect("alpine")) {
+            execute(session, "CREATE TABLE words (word text PRIMARY KEY); INSERT INTO words " + Hazards.WORDS);
         }
+        inOrigin("UPDATE pg_database SET datcollversion = NULL, datallowconn = false, "
+                + (cluster.major() < 17 ? "daticulocale" : "datlocale") + " = 'en' WHERE datname = 'alpine'");
         cluster.backup(origin);
+
+        assertThat(cluster.run("restore", started()).said().replaceAll("\\s+", " "))
+                .contains("in database alpine", "(none, here ", "1 of 1 indexes had to be rebuilt");
+
+        try (Connection session = copy.connect()) {
+            assertThat(text(session, "SELECT datallowconn OR datcollversion IS NULL FROM pg_database WHERE datname = 'alpine'"))
+                    .isEqualTo("f");
+        }
     }
 
-    private String ofOrigin() throws SQLException {
-        try (Connection session = origin.connect()) {
-            return text(
-                    session,
-                    "SELECT total || ' ' || (SELECT count(*) FROM pg_replication_slots WHERE slot_name = 'to_shop') FROM old_orders");
+    @Test
+    void databaseThatNobodyCanEnter_isClosedByItself_untilTheSameCommandHasCheckedIt() throws Exception {
+        inOrigin("CREATE DATABASE abroad TEMPLATE template0");
+        try (Connection session = origin.connect("abroad")) {
+            execute(session, "CREATE EXTENSION dblink");
+        }
+        inOrigin("UPDATE pg_database SET datctype = 'xx_XX.UTF-8' WHERE datname = 'abroad'");
+        cluster.backup(origin);
+
+        for (int run = 0; run < 2; run++) {
+            assertThat(cluster.fails(7, "restore", started())).contains("abroad: it allows no connections", "xx_XX");
+        }
+        try (Connection session = copy.connect()) {
+            execute(session, "UPDATE pg_database SET datctype = 'C' WHERE datname = 'abroad'");
+        }
+        assertThatThrownBy(() -> copy.connect("abroad")).hasMessageContaining("not currently accepting connections");
+
+        cluster.run("restore", started());
+        try (Connection session = copy.connect("abroad")) {
+            assertThatThrownBy(() -> execute(session, "SELECT dblink_connect(" + hazards.address() + ")"))
+                    .hasMessageContaining("disconnected-by-tidemark");
         }
     }
 
-    /** With a role that does not exist, the restore has no way in but its own. */
-    @ParameterizedTest
-    @ValueSource(strings = {"", " user=stranger"})
-    void copy_reachesProduction_onlyAfterThePrintedCommand(String otherRole) throws Exception {
-        backUpConnections();
-        String[] words = restore();
-        words[words.length - 2] += otherRole;
+    /** Returns the copy's {@code postgresql.auto.conf}, from which the cause of the failure is removed. */
+    private Path failFirstStart() throws SQLException, IOException {
+        inOrigin("ALTER SYSTEM SET session_preload_libraries = 'plpgsql'", "ALTER SYSTEM SET lc_time = 'POSIX'");
+        Path ofOrigin = origin.dataDirectory().resolve("postgresql.auto.conf");
+        Files.writeString(ofOrigin, Files.readString(ofOrigin).replace("POSIX", "xx_XX"));
+        cluster.backup(origin);
+        inOrigin("CREATE TABLE late AS SELECT 7 AS id");
+        archive();
+        assertThat(cluster.fails(7, "restore", started())).contains("the same command goes on");
+        Path settings = copy.dataDirectory().resolve("postgresql.auto.conf");
+        return Files.writeString(settings, Files.readString(settings).replace("xx_XX", "C"));
+    }
 
-        String said = restoredBeside("UPDATE orders SET total = 0", words);
+    @Test
+    void failedReplay_leavesTheServerClosed_andTheSameCommandGoesOn() throws Exception {
+        failFirstStart();
+        copy.start();
+        Cluster.await(copy, () -> Files.notExists(copy.dataDirectory().resolve("recovery.signal")), "the promotion");
+        assertThatThrownBy(copy::connect).hasMessageContaining(CLOSED);
 
-        assertThat(said.replaceAll("\\s+", " "))
-                .contains("server archive in postgres", "subscription to_shop in postgres", "tidemark.connect.sql");
+        cluster.run("restore", hazards.restore(copy));
+        copy.start();
+
         try (Connection session = copy.connect()) {
-            assertThatThrownBy(() -> execute(session, "UPDATE orders SET total = 0"))
-                    .hasMessageContaining("disconnected-by-tidemark");
-            assertThatThrownBy(() -> execute(session, "SELECT dblink_exec('archive', 'DELETE FROM old_orders')"))
-                    .hasMessageContaining("disconnected-by-tidemark");
-            execute(session, "BEGIN; DROP SUBSCRIPTION to_shop; ROLLBACK");
+            assertThat(text(session, "SELECT id || current_setting('session_preload_libraries') FROM late"))
+                    .isEqualTo("7plpgsql");
         }
-        assertThat(ofOrigin()).isEqualTo("10 1");
+    }
 
-        psql("-f", copy.dataDirectory().resolve("tidemark.connect.sql").toString());
-        try (Connection session = copy.connect()) {
-            execute(session, "UPDATE orders SET total = 20");
-            assertThat(text(session, "SELECT subslotname FROM pg_subscription WHERE subconninfo ~ '^host=127'"))
-                    .isEqualTo("to_shop");
+    @Test
+    void serverThatHasMissedItsTarget_staysClosed_andEachRunSaysSo() throws Exception {
+        Files.writeString(failFirstStart(), "recovery_target = 'immediate'\nrecovery_target_action = promote\n", StandardOpenOption.APPEND);
+
+        assertThat(cluster.fails(4, "restore", started())).contains("do not use this data");
+
+        copy.start();
+        assertThatThrownBy(copy::connect).hasMessageContaining(CLOSED);
+        assertThat(cluster.fails(4, "restore", started())).contains("do not use this data");
+    }
+
+    @Test
+    void restoreWithNothingToCorrect_runsNoServer_unlessTheWalMayAddAConnection() throws Exception {
+        inOrigin("CREATE TABLE early (id integer PRIMARY KEY, word text UNIQUE COLLATE \"en-x-icu\")", "VACUUM FULL pg_collation, pg_foreign_data_wrapper");
+        cluster.backup(origin);
+        inOrigin("CREATE TABLE late (id integer PRIMARY KEY)");
+        archive();
+
+        assertThat(cluster.run("restore", hazards.restore(copy)).said()).contains("which recovers to the target");
+        assertThat(copy.dataDirectory().resolve("recovery.signal")).exists();
+        assertThat(copy.dataDirectory().resolve("pgsql_tmp.tidemark")).doesNotExist();
+
+        inOrigin("CREATE EXTENSION postgres_fdw");
+        archive();
+        PostgresServer later = hazards.newCopy("later");
+        assertThat(cluster.run("restore", hazards.restore(later)).said().replaceAll("\\s+", " "))
+                .contains("the WAL may add a connection", "the functions of postgres_fdw in postgres");
+        later.start();
+        try (Connection session = later.connect()) {
+            assertThatThrownBy(() -> execute(session, "CREATE SERVER anew FOREIGN DATA WRAPPER postgres_fdw"))
+                    .hasMessageContaining("disconnected-by-tidemark");
         }
-        assertThat(ofOrigin()).isEqualTo("20 1");
+    }
+
+    @Test
+    void subscriberInPlace_losesNoUpdate_toAnIndexInAnotherOrder(TestEnvironment environment) throws Exception {
+        try (Hazards publisher = new Hazards(Cluster.of(environment));
+                Connection source = publisher.origin.connect()) {
+            execute(source, "CREATE TABLE words (word text PRIMARY KEY, seen integer DEFAULT 0); INSERT INTO words "
+                    + Hazards.WORDS + "; CREATE PUBLICATION changes FOR TABLE words");
+            hazards.sortInAnotherOrder("CREATE SUBSCRIPTION words CONNECTION " + publisher.address() + " PUBLICATION changes WITH (copy_data = false)");
+            cluster.backup(origin);
+            origin.stop();
+            execute(source, "UPDATE words SET seen = 1");
+
+            assertThat(cluster.run("restore", hazards.restore(origin, "--in-place")).said()).contains("words_pkey");
+            origin.start();
+
+            Cluster.await(
+                    source,
+                    "SELECT confirmed_flush_lsn >= '" + text(source, "SELECT pg_current_wal_lsn()") + "' FROM pg_replication_slots",
+                    "the subscriber");
+            try (Connection session = origin.connect()) {
+                assertThat(text(session, "SELECT sum(seen) FROM words")).isEqualTo("20000");
+            }
+            origin.stop();
+        }
+    }
+
+    @Test
+    void hangUp_doesNotEndTheRestore() throws Exception {
+        hazards.sortInAnotherOrder();
+        cluster.backup(origin);
+
+        Programs.Running restore = cluster.start("restore", started());
+        Cluster.await(origin, () -> Files.exists(copy.dataDirectory().resolve("postmaster.pid")), "the server");
+        Signals.send("HUP", restore.process().pid());
+
+        assertThat(restore.outcome(Duration.ofMinutes(2)).exit()).isZero();
+        Hazards.requireRightOrder(copy);
     }
 
     @Test
     void databaseUnderAnotherName_hasNeitherTheSlotNorTheServersOfItsOrigin() throws Exception {
-        backUpConnections();
+        hazards.connect();
+        cluster.backup(origin);
         Path dump = cluster.newDirectory("dump").resolve("shop.dump");
 
         cluster.run(

@@ -1,5 +1,8 @@
 package io.tidemark.pipeline.api;
 
+import io.tidemark.pipeline.restore.request.Note;
+import io.tidemark.pipeline.restore.start.ServerStart;
+
 import static io.tidemark.pipeline.base.control.Await.await;
 import static io.tidemark.pipeline.base.control.Await.awaitDone;
 
@@ -143,11 +146,14 @@ public final class Cluster {
                 events.next(answers.shown(planned.plan()));
                 Restored done =
                         restore.run(planned, new ProgressEvents(events), other -> events.next(answers.shown(other)));
+                List<Note> corrected = Note.Kind.SERVER.of(restore.finish(done.plan(), ServerStart.Means.of(site, settings, ServerStart.Shown.NOT))
+                        .map(outcome -> outcome.started().notes())
+                        .orElse(List.of()));
                 String start = new StartCommand(
                                 done.plan().request().destination().config().debian())
                         .of(done.plan());
                 events.next(new FinishedRestore(
-                        answers.shown(done.plan()), start, PlannedRestore.texts(done.remarks(), hints)));
+                        answers.shown(done.plan()), start, PlannedRestore.texts(done.with(corrected).remarks(), hints)));
             }
         });
     }
@@ -157,7 +163,7 @@ public final class Cluster {
                 settings.rehearsal().programs(),
                 settings.dataDirectory(),
                 site.engine().environment().getOrDefault("PATH", ""));
-        return new Restore(site, name(), options.order(programs), answers);
+        return new Restore(site, name(), options.order(programs, site.clock()), answers);
     }
 
     /** Lists the complete backups that have not expired, the oldest first, and once for each repository. Fails if a repository cannot be read. */

@@ -10,6 +10,6 @@ public enum RestoreObjection {
     INVALID_DATABASE,
     /** A copy would be in the cluster's own data directory, where it runs on production's port without archiving. */
     COPY_IN_OWN_DIRECTORY,
-    /** The restore takes the origin's place, and this host has another version of a collation. Rebuild the indexes on text before clients connect. */
+    /** No restore fails with this. If it is accepted, indexes and partitions stay unchecked although this host has another version of their collation. */
     OTHER_COLLATION
 }

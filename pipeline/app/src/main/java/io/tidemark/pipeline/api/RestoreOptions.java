@@ -1,5 +1,10 @@
 package io.tidemark.pipeline.api;
 
+import io.tidemark.pipeline.base.hint.OwnCommand;
+import io.tidemark.pipeline.restore.start.ServerStart;
+import io.tidemark.pipeline.restore.start.StartCommand;
+import java.time.Clock;
+
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.base.failure.UsageError;
@@ -132,10 +137,19 @@ public final class RestoreOptions {
         return new RestoreOptions(() -> change.apply(request.get()), sources, accepted);
     }
 
-    RestoreOrder order(ServerPrograms programs) {
+    RestoreOrder order(ServerPrograms programs, Clock clock) {
         try {
+            RestoreRequest asked = request.get();
+            ServerStart start = new ServerStart(
+                    new StartCommand(asked.destination().config().debian()),
+                    programs,
+                    null,
+                    null,
+                    ServerStart.Stay.ONLY_TO_CORRECT,
+                    new ServerStart.Wishes(
+                            OwnCommand.NONE, accepts(RestoreObjection.OTHER_COLLATION), /* setsArchivingUpLater= */ false, clock));
             return new RestoreOrder(
-                    request.get(), sources, null, "", List.of(), programs, null, /* takesOver= */ false, null);
+                    asked, sources, null, "", List.of(), programs, start, /* takesOver= */ false, null);
         } catch (IllegalArgumentException wrong) {
             throw new UsageError("RestoreOptions: " + wrong.getMessage(), wrong);
         }

@@ -21,8 +21,6 @@ public record Objection(Kind kind, TidemarkException refusal) {
         NOT_A_COPY,
         /** A copy would be in the cluster's own data directory, where people take it for production. */
         COPY_IN_OWN_DIRECTORY,
-        /** This host sorts text in another way, and nobody checks the indexes of production before clients use them. */
-        OTHER_COLLATION,
         /** Only a person knows whether the old primary of a take-over is stopped. */
         OLD_HOST;
 
@@ -30,8 +28,7 @@ public record Objection(Kind kind, TidemarkException refusal) {
         boolean stopsADryRun() {
             return this == REPOSITORY_LEFT
                     || this == INVALID_DATABASE
-                    || this == COPY_IN_OWN_DIRECTORY
-                    || this == OTHER_COLLATION;
+                    || this == COPY_IN_OWN_DIRECTORY;
         }
     }
 }

@@ -216,8 +216,6 @@ final class Refresh {
 
     /**
      * Fails if the copy would share a key, a timeline or a directory with the origin, or a port with any cluster.
-     *
-     * @param start null if the restore does not start the server
      */
     void requireApart(RestorePlan plan, @Nullable ServerStart start) {
         Destination destination = plan.request().destination();
@@ -249,7 +247,7 @@ final class Refresh {
         requireNobodyElses(changed);
         ClusterPorts ports = new ClusterPorts(site.configuration());
         ports.requireFree(cluster);
-        if (start != null) {
+        if (start != null && start.isAskedFor()) {
             start.port(plan).ifPresent(port -> ports.requireFree(cluster, port));
         }
     }

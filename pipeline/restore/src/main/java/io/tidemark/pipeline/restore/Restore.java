@@ -1,5 +1,8 @@
 package io.tidemark.pipeline.restore;
 
+import io.tidemark.pipeline.restore.start.ServerStart;
+import java.util.function.Function;
+
 import static io.tidemark.pipeline.restore.request.Note.Kind.SERVER;
 import static java.util.Objects.requireNonNull;
 
@@ -127,7 +130,6 @@ public final class Restore implements AutoCloseable {
         } catch (RefusedForSafety invalid) {
             objections.add(new Objection(Objection.Kind.INVALID_DATABASE, invalid));
         }
-        RoleObjections.toOtherCollation(order, plan, site.cpu()).ifPresent(objections::add);
         requireAccepted(objections, due);
         if (statement != null && point != null) {
             requireNothingLater(statement, point, plan);
@@ -143,7 +145,8 @@ public final class Restore implements AutoCloseable {
         InstantSteps.requirePossible(plan, mode);
         if (order.start() != null) {
             order.start().requirePossible(plan);
-        } else {
+        }
+        if (order.start() == null || !order.start().isAskedFor()) {
             PatroniSigns.requireTargetSafe(plan);
         }
         if (!order.takesOver()) {
@@ -176,7 +179,7 @@ public final class Restore implements AutoCloseable {
         try {
             claim(instant, planned.plan(), notes);
             notes.addAll(instant.endEarlier(planned.plan()));
-            done = execute(sources, planned.plan(), progress, next -> {
+            done = execute(sources, planned.plan(), progress, this::closeServer, next -> {
                 instant.release(claimed.getAndSet(next));
                 claim(instant, next, notes);
                 anew.accept(next);
@@ -190,6 +193,11 @@ public final class Restore implements AutoCloseable {
         }
         filler = instant.mount(done.plan()).orElse(null);
         return done.with(SERVER.of(notes));
+    }
+
+    /** Runs the server after {@link #run}, if the order asks for that or if something may have to be corrected. Until then, such a server is closed. */
+    public Optional<ServerStart.Outcome> finish(RestorePlan restored, ServerStart.Means means) {
+        return Optional.ofNullable(order.start()).flatMap(start -> start.run(restored, means));
     }
 
     /** Plans a copy for a scratch server. It replaces no cluster and nobody can accept an objection for it, so it has fewer guards. Writes nothing. */
@@ -209,7 +217,7 @@ public final class Restore implements AutoCloseable {
     /** Writes the files of such a copy; see {@link #run}. */
     public static Restored runScratchCopy(
             RestoreSources sources, RestorePlan plan, Progress progress, Consumer<RestorePlan> anew) {
-        return execute(sources, plan, progress, anew);
+        return execute(sources, plan, progress, any -> List.of(), anew);
     }
 
     /** @param noticeReader gets the notice if the cluster has left every repository that answers */
@@ -229,12 +237,16 @@ public final class Restore implements AutoCloseable {
     }
 
     private static Restored execute(
-            RestoreSources sources, RestorePlan plan, Progress progress, Consumer<RestorePlan> anew) {
+            RestoreSources sources, RestorePlan plan, Progress progress, Function<RestorePlan, List<String>> closing, Consumer<RestorePlan> anew) {
         List<String> created = sources.creation().create(plan);
         Site site = sources.site();
         return new Execution(sources.planner(), RangeReading.of(site.configuration()), site.events())
-                .run(plan, sources.offers(), progress, anew)
+                .run(plan, sources.offers(), progress, anew, closing)
                 .with(SERVER.of(created));
+    }
+
+    private List<String> closeServer(RestorePlan plan) {
+        return order.start() == null ? List.of() : order.start().close(plan);
     }
 
     /** A copy may come from a repository that this host can only read. */

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param before the statement before which recovery ends; null if the request has the target
  * @param leader the server that a standby will follow, if another program sets its {@code primary_conninfo}; otherwise empty
  * @param toCreate the principal keys that are created first, unless they exist
- * @param start null if the caller does not start the server
+ * @param start null if the server is a standby, or if an operator starts it
  * @param takesOver whether the server replaces a lost host
  * @param becomes the configured cluster that the copy becomes; null for other restores
  */

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import reactor.core.scheduler.Scheduler;
 
-/** The objections to a server that would run in another role, or in another state, than its users believe. Blocks. */
+/** The objections to a server that would run in another role than its users believe. Blocks. */
 final class RoleObjections {
     private RoleObjections() {}
 
@@ -43,25 +43,5 @@ final class RoleObjections {
         } catch (IOException unreadable) {
             return directory.normalize();
         }
-    }
-
-    /** With {@code --start} and a promotion, the indexes are checked before the server opens. */
-    static Optional<Objection> toOtherCollation(RestoreOrder order, RestorePlan plan, Scheduler cpu) {
-        Destination destination = plan.request().destination();
-        if (destination.lineage() != Destination.Lineage.SAME_CLUSTER
-                || destination.standby() != null
-                || destination.config().isOperators()
-                || order.start() != null && destination.action() == Destination.Action.PROMOTE) {
-            return Optional.empty();
-        }
-        return Optional.of(HostNeeds.otherCollations(plan, order.programs(), cpu))
-                .filter(changed -> !changed.isEmpty())
-                .map(changed -> new Objection(
-                        Objection.Kind.OTHER_COLLATION,
-                        new RefusedForSafety(
-                                "this host may sort text in another way than the origin, so indexes may miss rows and accept duplicates: "
-                                        + LostState.named(changed),
-                                "with --start and without --action, the restore checks and rebuilds them before it lets clients in. To do that"
-                                        + " yourself, add --open-at-once")));
     }
 }

@@ -25,7 +25,6 @@ record RestoreAnswers(CommandContext context, RestoreCommand options) implements
             case REPOSITORY_NOT_ASKED -> false;
             case BACKUP_NOT_CLAIMED -> options.instant.withoutClaim;
             case COPY_IN_OWN_DIRECTORY -> options.asked.asCopy;
-            case OTHER_COLLATION -> options.starting.opensAtOnce;
             case INVALID_DATABASE -> options.allowInvalidDatabase;
             case REPOSITORY_LEFT -> {
                 if (options.despiteNotice) {

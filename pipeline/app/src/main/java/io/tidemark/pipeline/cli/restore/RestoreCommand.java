@@ -1,5 +1,9 @@
 package io.tidemark.pipeline.cli.restore;
 
+import io.tidemark.pipeline.restore.request.Destination;
+import io.tidemark.pipeline.restore.server.Gate;
+import io.tidemark.pipeline.restore.start.ServerStart.Started;
+
 import static io.tidemark.pipeline.base.control.Await.awaitDone;
 import static java.util.Objects.requireNonNull;
 
@@ -216,7 +220,7 @@ public final class RestoreCommand implements Verb, GroupedOptions {
                 Optional.ofNullable(planned.oldHost())
                         .ifPresent(context.console().err()::println);
                 restore.confirm(planned);
-                carryOut(context, restore, planned, before, estimate, order.start());
+                carryOut(context, restore, planned, before, estimate);
             } else if (json) {
                 context.console()
                         .out()
@@ -249,7 +253,7 @@ public final class RestoreCommand implements Verb, GroupedOptions {
         if (json) {
             context.console().out().json(new StartOptions.Finished(/* executed= */ true, outcome.started()));
         } else {
-            starting.show(context, outcome.started());
+            starting.show(context, order.request().destination(), outcome.started());
         }
         outcome.requireNoFault();
         return true;
@@ -265,7 +269,7 @@ public final class RestoreCommand implements Verb, GroupedOptions {
         request = request.typedAs(typed(request));
         starting.start |= instant.isAsked && request.destination().standby() == null;
         ServerStart start = starting.of(
-                context, request, startCommand(), new ServerStart.Wishes(typed(), starting.opensAtOnce, takeOver));
+                context, request, startCommand(), new ServerStart.Wishes(typed(), starting.opensAtOnce, takeOver, context.clock()));
         RootExpectation expected = root == null ? null : expectation(root);
         UndoneStatement statement = asked.before(times);
         TargetOptions.remarkOn(statement, context.console());
@@ -349,13 +353,12 @@ public final class RestoreCommand implements Verb, GroupedOptions {
             Restore restore,
             Restore.Planned planned,
             @Nullable TurningPointText before,
-            @Nullable TimeEstimate estimate,
-            @Nullable ServerStart start) {
+            @Nullable TimeEstimate estimate) {
         RestorePlan plan = planned.plan();
         ProgressLine progress = new ProgressLine(
                 "restore", context.console(), context.clock(), context.site().cpu());
         Instant begun = context.clock().instant();
-        if (start != null) {
+        if (starting.start) {
             EarlyDaemon.start(context, plan);
         }
         Restored done = progress.shownDuring(() -> restore.run(planned, progress, anew -> {
@@ -370,8 +373,8 @@ public final class RestoreCommand implements Verb, GroupedOptions {
             text().showFiles(context, done, took);
         }
 
-        replaying = start != null;
-        ServerStart.Outcome outcome = start == null ? null : start.run(done.plan(), StartOptions.means(context));
+        replaying = Gate.isClosed(done.plan().directory());
+        ServerStart.Outcome outcome = restore.finish(done.plan(), StartOptions.means(context)).orElse(null);
         ServerStart.Started started = outcome == null ? null : outcome.started();
         String command = startCommand().of(done.plan());
         Output report = context.console().report(Weight.GOOD);
@@ -390,7 +393,7 @@ public final class RestoreCommand implements Verb, GroupedOptions {
                             started,
                             filling));
         } else if (started != null) {
-            starting.show(context, started);
+            starting.show(context, done.plan().request().destination(), started);
             if (filling != null) {
                 RestoreText.showFilling(context, filling);
             }
@@ -401,7 +404,9 @@ public final class RestoreCommand implements Verb, GroupedOptions {
         } else if (isForPatroni) {
             report.println("next        Patroni starts the server");
         } else {
-            RestoreText.showStart(report, done.plan(), command);
+            Destination destination = done.plan().request().destination();
+            RestoreText.showStart(
+                    report, destination, command, destination.standby() == null ? "recovers to the target:" : "stays a standby:");
         }
         Optional.ofNullable(outcome).ifPresent(ServerStart.Outcome::requireNoFault);
     }

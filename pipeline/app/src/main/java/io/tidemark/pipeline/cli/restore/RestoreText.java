@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.cli.restore;
 
+import io.tidemark.pipeline.restore.directory.TargetDirectory;
+
 import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.base.hint.ShownCommand;
 import io.tidemark.pipeline.cli.command.CommandContext;
@@ -67,16 +69,17 @@ record RestoreText(boolean verbose) {
                         context.console().report(Weight.NEEDS_A_PERSON).println(Printable.of("note        " + remark)));
     }
 
-    /** @param command starts the server, if it has no unit of systemd */
-    static void showStart(Output report, RestorePlan plan, String command) {
-        Destination destination = plan.request().destination();
+    /**
+     * @param command starts the server, if it has no unit of systemd
+     * @param which says what the server does or is then
+     */
+    static void showStart(Output report, Destination destination, String command, String which) {
         if (destination.lineage() == Destination.Lineage.SAME_CLUSTER && destination.standby() == null) {
             report.println("note        when the server is promoted, prove that it archives: `tidemark check`");
         }
-        report.println("next        start PostgreSQL, which "
-                + (plan.request().destination().standby() == null ? "recovers to the target:" : "stays a standby:"));
-        report.println(Printable.of(
-                "            " + ServerService.of(plan.directory()).start().orElse(command)));
+        report.println("next        start PostgreSQL, which " + which);
+        report.println(Printable.of("            "
+                + ServerService.of(TargetDirectory.resolved(destination.directory())).start().orElse(command)));
     }
 
     static void showArchiving(CommandContext context, ServerStart.Started started) {

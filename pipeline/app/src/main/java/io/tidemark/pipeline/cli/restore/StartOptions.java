@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.cli.restore;
 
+import io.tidemark.pipeline.cli.console.Output;
+
 import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.config.RepositorySettings;
 import io.tidemark.pipeline.base.event.Progress;
@@ -40,7 +42,7 @@ final class StartOptions {
     @Option(
             names = "--pg-bin",
             paramLabel = "DIR",
-            description = "With --start: the directory of PostgreSQL's programs, if they are not found.")
+            description = "The directory of PostgreSQL's programs, if they are not found.")
     @Nullable
     String programs;
 
@@ -62,20 +64,22 @@ final class StartOptions {
     @Option(
             names = "--open-at-once",
             description =
-                    "Let clients in without a check of the indexes, even if this host has another version of their collation.")
+                    "Let clients in without a check of indexes and partitions, even if this host has another version of their collation.")
     boolean opensAtOnce;
 
     /** Whether the server is only brought to its target, in private, and stopped again. */
     boolean briefly;
 
-    /** Returns null without {@code --start}. */
+    /** Returns null for a standby. */
     @Nullable
     ServerStart of(CommandContext context, RestoreRequest request, StartCommand command, ServerStart.Wishes wishes) {
         if (!start) {
-            if (programs != null || port != null || log != null) {
-                throw new UsageError("--pg-bin, --port and --log have no meaning without --start");
+            if (port != null || log != null) {
+                throw new UsageError("--port and --log have no meaning without --start");
             }
-            return null;
+            return request.destination().standby() != null
+                    ? null
+                    : new ServerStart(command, programs(context), null, null, ServerStart.Stay.ONLY_TO_CORRECT, wishes);
         }
         StandbyOptions.refuseIf(
                 request.destination().standby() != null,
@@ -107,14 +111,7 @@ final class StartOptions {
     }
 
     static ServerStart.Means means(CommandContext context) {
-        return new ServerStart.Means(
-                new ServerStart.Access(
-                        context.site().postgres(),
-                        Objects.toString(context.cluster().connection(), ""),
-                        System.getenv()),
-                new ArchiveProof(() -> required(context), context.files()),
-                context.clock(),
-                context.files(),
+        return ServerStart.Means.of(context.site(), context.cluster(),
                 new ServerStart.Shown() {
                     @Override
                     public <T> T during(String what, Function<Progress, T> steps) {
@@ -131,18 +128,16 @@ final class StartOptions {
     /** What {@code --json} prints if the restore itself was an earlier run's. */
     record Finished(boolean executed, ServerStart.Started started) {}
 
-    void show(CommandContext context, ServerStart.Started started) {
+    void show(CommandContext context, Destination destination, ServerStart.Started started) {
         lines(started).forEach(line -> context.console().report(Weight.GOOD).println(Printable.of(line)));
         RestoreText.showArchiving(context, started);
-    }
-
-    private static Map<String, ObjectStore> required(CommandContext context) {
-        Map<String, ObjectStore> stores = new TreeMap<>();
-        context.configuration().repositories(List.of()).stream()
-                .filter(RepositorySettings::required)
-                .forEach(repository ->
-                        stores.put(repository.name(), context.site().store(context.cluster(), repository)));
-        return stores;
+        Output report = context.console().report(Weight.GOOD);
+        if (started.resume() != null) {
+            report.println(Printable.of("next        to correct and promote it: " + started.resume()));
+        }
+        if (started.start() != null && !briefly) {
+            RestoreText.showStart(report, destination, started.start(), "needs no more recovery:");
+        }
     }
 
     private List<String> lines(ServerStart.Started started) {
@@ -150,11 +145,11 @@ final class StartOptions {
         List<String> lines = new ArrayList<>(List.of(
                 "recovered   to the target, " + recovered.end() + ": " + Amounts.size(recovered.walBytes())
                         + " of WAL in " + Amounts.time(Duration.ofMillis(recovered.millis() + 500)),
-                briefly
-                        ? "stopped     on timeline " + recovered.timeline() + ", ready for Patroni"
+                started.port() == null
+                        ? "stopped     on timeline " + recovered.timeline() + (briefly ? ", ready for Patroni" : ", ready for clients")
                         : "running     on port " + started.port()
                                 + (recovered.timeline() == null
-                                        ? ", paused and read-only until SELECT pg_catalog.pg_wal_replay_resume()"
+                                        ? ", paused and read-only" + (started.resume() == null ? " until SELECT pg_catalog.pg_wal_replay_resume()" : "")
                                         : ", read-write on timeline " + recovered.timeline())
                                 + "; its output goes to " + started.log()));
         started.notes().forEach(note -> lines.add("note        " + note));

@@ -164,7 +164,7 @@ public final class ScheduledJobs implements HostMetrics.Schedules {
                 || (state == FirstBackup.State.AWAITED
                         && data != null
                         && (Files.notExists(data.resolve("postmaster.pid"))
-                                || Files.exists(data.resolve(RestoredPaths.START))
+                                || Files.exists(data.resolve(RestoredPaths.GATE))
                                 || Files.exists(data.resolve("recovery.signal"))));
     }
 

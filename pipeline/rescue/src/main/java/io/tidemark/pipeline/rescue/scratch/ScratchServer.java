@@ -233,7 +233,7 @@ public final class ScratchServer {
             });
         };
         try (ClosedDatabases unused = ClosedDatabases.open(this)) {
-            return new DatabaseTrial(plan, List.of(login), DatabaseTrial.Purpose.REHEARSAL)
+            return new DatabaseTrial(DatabaseTrial.Subject.of(plan), List.of(login), DatabaseTrial.Purpose.REHEARSAL)
                     .run(List.of("postgres", "template1"));
         }
     }

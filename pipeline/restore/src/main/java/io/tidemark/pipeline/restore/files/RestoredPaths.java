@@ -34,8 +34,14 @@ public final class RestoredPaths {
     public static final FilePath REPLAYED_TABLESPACES = FilePath.of(RestoredTablespaces.FILE);
     public static final FilePath KEY_FILES = FilePath.of(TdeFiles.DIRECTORY);
 
-    /** The record of a start that has not opened its server yet. */
-    public static final String START = "tidemark.start";
+    /**
+     * The directory of a restore that has not finished with its server. {@code pg_basebackup} leaves out all names with this prefix, and {@code pg_rewind}
+     * those within a directory.
+     */
+    public static final String UNFINISHED = "pgsql_tmp.tidemark";
+
+    /** The settings that keep the server closed. */
+    public static final String GATE = UNFINISHED + "/pgsql_tmp.conf";
 
     private static final FilePath FILLING = FilePath.of(FillingDirectory.NAME);
     /** pg_tde gives this ending to the new key file while it rotates a key. */
@@ -60,7 +66,7 @@ public final class RestoredPaths {
             RestoredTimeline.FILE,
             ProvidedWal.FILE,
             StoredConfiguration.NAME,
-            START);
+            UNFINISHED);
 
     private RestoredPaths() {}
 

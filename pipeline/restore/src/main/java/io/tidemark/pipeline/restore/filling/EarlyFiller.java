@@ -22,7 +22,7 @@ public final class EarlyFiller implements AutoCloseable {
 
     /** The working directory is that of the filling. The first argument is this process. */
     private static final String WAIT = "while [ -e early-filler ] && { [ -e ../recovery.signal ] || [ -e ../"
-            + RestoredPaths.START + " ]; } && [ -d \"/proc/$0\" ]; do sleep 0.1; done; exec \"$@\"";
+            + RestoredPaths.GATE + " ]; } && [ -d \"/proc/$0\" ]; do sleep 0.1; done; exec \"$@\"";
 
     private static final Duration FOR_THE_NEXT = Duration.ofSeconds(15);
 

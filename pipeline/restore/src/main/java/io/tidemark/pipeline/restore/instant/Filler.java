@@ -195,7 +195,7 @@ public final class Filler {
     private boolean isClosed() {
         Path data = directory.dataDirectory();
         return Files.exists(RestoredPaths.RECOVERY_SIGNAL.under(data))
-                || Files.exists(data.resolve(RestoredPaths.START));
+                || Files.exists(data.resolve(RestoredPaths.GATE));
     }
 
     private void pause(Duration time) {

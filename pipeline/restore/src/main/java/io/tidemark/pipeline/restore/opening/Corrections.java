@@ -1,5 +1,10 @@
 package io.tidemark.pipeline.restore.opening;
 
+import io.tidemark.pipeline.repository.stage.SmallFile;
+import java.io.ByteArrayOutputStream;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+
 import static io.tidemark.pipeline.base.control.Await.await;
 import static java.util.Objects.requireNonNull;
 
@@ -26,12 +31,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a promoted server right while its {@link LoginGate} is closed: a copy is disconnected from other servers, and indexes are fitted to this host's
- * collations. It can be repeated after any interruption. Blocks.
- *
- * @param data the data directory
+ * Makes a promoted server right while its {@link Gate} is closed: a copy is disconnected from other servers, and indexes and partitions are fitted to this
+ * host's collations. It can be repeated after any interruption. One use. Blocks.
  */
-public record Corrections(Path data, Set<Kind> kinds, Progress progress) {
+public final class Corrections {
     /** The statements that connect a copy again. */
     public static final String SCRIPT = "tidemark.connect.sql";
 
@@ -40,8 +43,9 @@ public record Corrections(Path data, Set<Kind> kinds, Progress progress) {
             "SET synchronous_commit = local; SET default_transaction_read_only = off; SET lock_timeout = '10s';"
                     + " SELECT set_config(name, '0', false) FROM pg_settings WHERE name = 'transaction_timeout'";
 
+    /** A limit of -2 marks an invalid database. Nobody changes template0. */
     private static final String DATABASES =
-            "SELECT oid, datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2 ORDER BY 1";
+            "SELECT oid, datname, datallowconn FROM pg_database WHERE oid <> 4 AND datconnlimit <> -2 ORDER BY 1";
 
     /** A variable carries the name, so that no name can end the line. */
     private static final String CONNECT = """
@@ -52,6 +56,12 @@ public record Corrections(Path data, Set<Kind> kinds, Progress progress) {
             SET standard_conforming_strings = on;
             """;
 
+    private final Path data;
+    private final Set<Kind> kinds;
+    private final Sessions sessions;
+    private final Consumer<DatabaseStates> saving;
+    private DatabaseStates states;
+
     public enum Kind {
         DISCONNECT,
         INDEXES
@@ -60,64 +70,146 @@ public record Corrections(Path data, Set<Kind> kinds, Progress progress) {
     /** A superuser's way past the gate. */
     public interface Sessions {
         /**
-         * Runs steps in a new session, which converts no text. Does nothing if nobody can use the database, as without its locale.
+         * Runs steps in a new session, which converts no text.
          *
          * @param database the bytes of its name, as {@link ServerEncoding#SQL_ASCII} decodes them; null for any database
+         * @return why nobody can enter the database, as without its locale; empty if the steps have run
          */
-        void in(@Nullable String database, Consumer<PostgresConnection> steps);
+        Optional<String> in(@Nullable String database, Consumer<PostgresConnection> steps);
     }
 
-    /** Returns what the user should know. */
-    public List<String> run(Sessions sessions) {
-        Map<String, String> databases = new LinkedHashMap<>();
-        sessions.in(
+    private record Database(long oid, String name, boolean allowsConnections) {}
+
+    /**
+     * @param data the data directory
+     * @param saving makes each new state durable
+     */
+    public Corrections(
+            Path data, Set<Kind> kinds, Sessions sessions, DatabaseStates states, Consumer<DatabaseStates> saving) {
+        this.data = data;
+        this.kinds = kinds;
+        this.sessions = sessions;
+        this.states = states;
+        this.saving = saving;
+    }
+
+    /** Returns whether a database that can be entered has something to correct. It changes no database, so it also works on a standby. */
+    public boolean areNeeded() {
+        AtomicBoolean isFound = new AtomicBoolean();
+        for (Database database : databases()) {
+            if (database.allowsConnections() && !isFound.get()) {
+                var unused = sessions.in(database.name(), session -> {
+                    isFound.set((kinds.contains(Kind.INDEXES) && ChangedCollations.areIn(session))
+                            || (kinds.contains(Kind.DISCONNECT) && !Disconnection.all(session).isEmpty()));
+                    nameRemaining(session, database);
+                });
+            }
+        }
+        return isFound.get();
+    }
+
+    /** Leaves each database right, or closed. */
+    public void run(Progress progress) {
+        for (Database database : databases()) {
+            long oid = database.oid();
+            if (!database.allowsConnections()) {
+                if (!states.unchecked().containsKey(oid)) {
+                    save(states.withClosedByOrigin(oid));
+                }
+                setAllowsConnections(oid, "true");
+            }
+            DatabaseStates.Unchecked unchecked = sessions.in(database.name(), session -> correct(session, database, progress))
+                    .filter(any -> !kinds.isEmpty())
+                    .map(why -> new DatabaseStates.Unchecked(ServerEncoding.shown(database.name()), why))
+                    .orElse(null);
+            save(states.withUnchecked(oid, unchecked));
+            if (unchecked != null || states.closedByOrigin().contains(oid)) {
+                setAllowsConnections(oid, "false");
+            }
+        }
+    }
+
+    private List<Database> databases() {
+        List<Database> all = new ArrayList<>();
+        var unused = sessions.in(
                 null,
                 session -> await(session.query(DATABASES))
                         .rows()
-                        .forEach(row -> databases.put(
-                                requireNonNull(row.text(0)),
-                                ServerEncoding.SQL_ASCII.decode(requireNonNull(row.bytes("datname"))))));
-        List<String> notes = new ArrayList<>();
-        Set<String> disconnected = new TreeSet<>();
-        databases.forEach((oid, name) -> sessions.in(name, session -> {
-            await(session.query(SESSION));
-            String shown = ServerEncoding.shown(name);
-            if (kinds.contains(Kind.DISCONNECT)) {
-                disconnect(session, oid)
-                        .forEach(one -> disconnected.add(ServerEncoding.shown(one.object()) + " in " + shown));
-            }
-            if (kinds.contains(Kind.INDEXES)) {
-                notes.addAll(new CollatedIndexes(session, shown, progress).correct());
-            }
-        }));
-        if (!disconnected.isEmpty()) {
-            notes.add("these lead nowhere in the copy: " + LostState.named(disconnected));
-        }
-        return notes;
+                        .forEach(row -> all.add(new Database(
+                                Long.parseLong(requireNonNull(row.text(0))),
+                                ServerEncoding.SQL_ASCII.decode(requireNonNull(row.bytes("datname"))),
+                                "t".equals(row.text(2))))));
+        all.removeIf(database -> states.emptied().contains(database.oid()));
+        return all;
     }
 
-    /** The way back is durable first. */
-    private List<Disconnection> disconnect(PostgresConnection session, String database) {
+    /** Unlike a connection limit, this keeps background workers and superusers out too. */
+    private void setAllowsConnections(long database, String value) {
+        var unused = sessions.in(null, session -> {
+            await(session.query(SESSION));
+            await(session.query("UPDATE pg_database SET datallowconn = " + value + " WHERE oid = " + database));
+        });
+    }
+
+    private void correct(PostgresConnection session, Database database, Progress progress) {
+        await(session.query(SESSION));
+        if (kinds.contains(Kind.DISCONNECT)) {
+            disconnect(session, database);
+            nameRemaining(session, database);
+        }
+        if (kinds.contains(Kind.INDEXES)) {
+            new ChangedCollations(session, ServerEncoding.shown(database.name()), progress)
+                    .correct(note -> save(states.withNote(note)));
+        }
+    }
+
+    private void nameRemaining(PostgresConnection session, Database database) {
+        if (kinds.contains(Kind.DISCONNECT)) {
+            note("these can still reach other servers from the copy: ", Disconnection.remaining(session), database);
+        }
+    }
+
+    private void note(String heading, List<String> objects, Database database) {
+        if (!objects.isEmpty()) {
+            save(states.withNote(heading
+                    + LostState.named(objects.stream()
+                            .distinct()
+                            .map(one -> ServerEncoding.shown(one) + " in " + ServerEncoding.shown(database.name()))
+                            .toList())));
+        }
+    }
+
+    private void save(DatabaseStates next) {
+        if (!next.equals(states)) {
+            saving.accept(next);
+            states = next;
+        }
+    }
+
+    /** The way back is durable first. It takes the cuts back in reverse order. */
+    private void disconnect(PostgresConnection session, Database database) {
         List<Disconnection> all = Disconnection.all(session);
         if (all.isEmpty()) {
-            return all;
+            return;
         }
-        String statements =
-                String.format(Locale.ROOT, CONNECT, database, session.encoding().name())
-                        + all.stream().map(one -> one.mend() + ";\n").collect(Collectors.joining());
+        StringBuilder statements = new StringBuilder(
+                String.format(Locale.ROOT, CONNECT, database.oid(), session.encoding().name()));
+        for (int i = all.size() - 1; i >= 0; i--) {
+            statements.append(all.get(i).mend()).append(";\n");
+        }
         Path script = data.resolve(SCRIPT);
         try {
             if (Files.notExists(script)) {
-                Files.createFile(
-                        script, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+                SmallFile.create(script, new byte[0], "rw-------");
             }
-            Files.write(
-                    script, session.encoding().encode(statements), StandardOpenOption.APPEND, StandardOpenOption.SYNC);
-            SafeDirectory.sync(data);
+            ByteArrayOutputStream whole = new ByteArrayOutputStream();
+            Files.copy(script, whole);
+            whole.write(session.encoding().encode(statements.toString()));
+            SmallFile.replace(script, whole.toByteArray());
         } catch (IOException e) {
             throw RestoreFailure.writing(SCRIPT, e);
         }
+        note("these are switched off in the copy: ", all.stream().map(Disconnection::object).toList(), database);
         Disconnection.carryOut(session, all);
-        return all;
     }
 }

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The statements with which the foreign servers and subscriptions of one database lead nowhere, and those that connect them again. A text has the
+ * The statements with which dblink, the foreign data wrappers and the subscriptions of one database cannot connect, and those that allow it again. A text has the
  * database's encoding, and may have a password.
  */
 public record Disconnection(String object, String cut, String mend) {
@@ -31,7 +31,32 @@ public record Disconnection(String object, String cut, String mend) {
             + " format('ALTER FOREIGN DATA WRAPPER %I NO HANDLER', fdwname),"
             + " format('ALTER FOREIGN DATA WRAPPER %I HANDLER %s', fdwname, fdwhandler::regproc)"
             + " FROM pg_foreign_data_wrapper w WHERE fdwhandler <> 0 AND fdwhandler::regproc::text !~ '(^|[.])file_fdw_handler$'"
-            + " AND fdwhandler::regproc::text !~ '(^|[.])postgres_fdw_handler$' AND EXISTS (SELECT FROM pg_foreign_server WHERE srvfdw = w.oid)";
+            + " AND fdwhandler::regproc::text !~ '(^|[.])postgres_fdw_handler$'";
+
+    /**
+     * A superuser needs no privilege, so these functions get a library that does not exist. Without its validator, postgres_fdw takes no new address. Its
+     * handler stays, because even {@code information_schema.tables} calls that.
+     */
+    private static final String FUNCTIONS = """
+        SELECT format('the functions of %s', regexp_replace(probin, '.*/', '')),
+            format('UPDATE pg_catalog.pg_proc SET probin = %L WHERE oid = ANY (%L)', 'disconnected-by-tidemark/' || probin, array_agg(oid)),
+            format('UPDATE pg_catalog.pg_proc SET probin = %L WHERE oid = ANY (%L)', probin, array_agg(oid))
+        FROM pg_proc WHERE probin !~ '^disconnected-by-tidemark/' AND (prosrc = 'postgres_fdw_validator'
+            OR probin ~ '(^|/)dblink([.]so)?$' AND prosrc !~ '^dblink_(build_sql_.*|get_pkey|current_query|fdw_validator)$') GROUP BY probin""";
+
+    /** If one of them used a connection, nobody could log in any more. */
+    private static final String LOGIN_TRIGGERS = """
+        SELECT format('login trigger %I', evtname), format('ALTER EVENT TRIGGER %I DISABLE', evtname),
+            format('ALTER EVENT TRIGGER %I ENABLE%s', evtname, CASE evtenabled WHEN 'A' THEN ' ALWAYS' WHEN 'R' THEN ' REPLICA' END)
+        FROM pg_event_trigger WHERE evtevent = 'login' AND evtenabled <> 'D'
+            AND EXISTS (SELECT FROM pg_foreign_data_wrapper)""";
+
+    /** These can reach another server too, and a copy may need them. */
+    private static final String REMAINING = """
+        SELECT format('functions in %I', lanname) FROM pg_language l WHERE lanispl AND NOT lanpltrusted AND EXISTS (SELECT FROM pg_proc WHERE prolang = l.oid)
+        UNION ALL SELECT format('the program of foreign table %s', ftrelid::regclass) FROM pg_foreign_table
+            WHERE EXISTS (SELECT FROM pg_options_to_table(ftoptions) WHERE option_name = 'program')
+        UNION ALL SELECT format('extension %I', extname) FROM pg_extension WHERE extname IN ('http', 'pg_net', 'pg_curl', 'plproxy')""";
 
     private static final String OWN_SUBSCRIPTIONS =
             " FROM pg_subscription WHERE subdbid = (SELECT oid FROM pg_database WHERE datname = current_database())";
@@ -43,15 +68,22 @@ public record Disconnection(String object, String cut, String mend) {
             + " || CASE WHEN subenabled THEN format('; ALTER SUBSCRIPTION %I ENABLE', subname) ELSE '' END"
             + OWN_SUBSCRIPTIONS + " AND subslotname IS NOT NULL";
 
-    /** It would still drop the slots of tables that are being copied. */
+    /** It would still drop the slots of tables that are being copied. From PostgreSQL 19 on, ALTER SUBSCRIPTION may try the new address. */
     private static final String PUBLISHERS = "SELECT format('subscription %I', subname),"
-            + " format('ALTER SUBSCRIPTION %I CONNECTION %L', subname, 'password=none hostaddr=' || " + NOWHERE + "),"
+            + " format('UPDATE pg_subscription SET subconninfo = %L WHERE oid = %s', 'password=none hostaddr=' || " + NOWHERE + ", oid),"
             + " format('ALTER SUBSCRIPTION %I CONNECTION %L', subname, subconninfo)"
             + OWN_SUBSCRIPTIONS + " AND strpos(subconninfo, " + NOWHERE + ") = 0";
 
-    /** Returns all that is still connected. The session is a superuser's. */
+    /** Returns all that can still connect, in the order of their cuts. The session is a superuser's. */
     static List<Disconnection> all(PostgresConnection session) {
-        return of(session, List.of(SERVERS, WRAPPERS, PUBLISHERS, SLOTS));
+        return of(session, List.of(SERVERS, WRAPPERS, FUNCTIONS, LOGIN_TRIGGERS, SLOTS, PUBLISHERS));
+    }
+
+    /** Returns words for what could reach another server and is left as it is. */
+    static List<String> remaining(PostgresConnection session) {
+        return await(session.query(REMAINING)).rows().stream()
+                .map(row -> requireNonNull(row.text(0)))
+                .toList();
     }
 
     /** Returns those that a dump keeps. None of them has a password. */
@@ -60,7 +92,8 @@ public record Disconnection(String object, String cut, String mend) {
     }
 
     private static List<Disconnection> of(PostgresConnection session, List<String> queries) {
-        return await(session.query(String.join(" UNION ALL ", queries))).rows().stream()
+        return queries.stream()
+                .flatMap(query -> await(session.query(query)).rows().stream())
                 .map(row -> new Disconnection(
                         requireNonNull(row.text(0)), requireNonNull(row.text(1)), requireNonNull(row.text(2))))
                 .toList();

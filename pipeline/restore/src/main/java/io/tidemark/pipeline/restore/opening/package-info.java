@@ -1,6 +1,8 @@
 /**
- * The SQL of the step between recovery and the first client. {@code Corrections} runs it in each database: {@code Disconnection} for a copy, and
- * {@code CollatedIndexes} for every server. {@code start.ClosedServer} gives it its sessions.
+ * What must be corrected between recovery and the first client, and the SQL that does it.
+ * Start with {@link io.tidemark.pipeline.restore.opening.Forecast}, which tells from the restored files and the WAL whether there is anything to do.
+ * Flow: Forecast -> Corrections, in each database -> Disconnection for a copy, ChangedCollations for every server -> DatabaseStates.
+ * Never starts a server: {@code start.ClosedServer} gives it its sessions.
  */
 @NullMarked
 package io.tidemark.pipeline.restore.opening;

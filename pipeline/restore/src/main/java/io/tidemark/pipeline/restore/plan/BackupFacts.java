@@ -92,33 +92,6 @@ public final class BackupFacts {
         return found;
     }
 
-    /**
-     * Returns a text for each database whose default collation has another version on this host.
-     *
-     * @param programs the directory of PostgreSQL's programs; null if it is not known
-     */
-    public List<String> otherCollations(@Nullable Path programs) {
-        Map<StoredDatabase.Collation, Optional<String>> ofHost = new HashMap<>();
-        List<String> changed = new ArrayList<>();
-        for (StoredDatabase database : read(small::storedDatabases).orElse(List.of())) {
-            StoredDatabase.Collation had = database.collation();
-            if (had != null && !plan.databases().leftOut().containsKey(database.oid())) {
-                ofHost.computeIfAbsent(
-                                had,
-                                one -> HostCollations.versionOf(
-                                        one,
-                                        programs,
-                                        plan.draft().backup().cluster().blockSize()))
-                        .filter(version -> !version.equals(had.version()))
-                        .flatMap(version -> nameAtTarget(database)
-                                .map(name ->
-                                        "database " + name + " (version " + had.version() + ", here " + version + ")"))
-                        .ifPresent(changed::add);
-            }
-        }
-        return changed;
-    }
-
     private Optional<String> nameAtTarget(StoredDatabase database) {
         return Optional.ofNullable(read(() -> small.databaseNames().atTarget())
                 .orElse(Map.of(database.oid(), database.name()))

@@ -26,23 +26,15 @@ import org.jspecify.annotations.Nullable;
  * <p>Source: PostgreSQL 15 to 19, catalog/pg_database.h.
  *
  * @param locales of the operating system, which each login needs
- * @param collation null if the default collation has no version, as with the locale C
  */
 record StoredDatabase(
         long oid,
         String name,
         boolean isTemplate,
-        Set<String> locales,
-        @Nullable Collation collation) {
+        Set<String> locales) {
     private static final int NAME_BYTES = 64;
     /** The column {@code datistemplate} comes after the owner, the encoding and the locale provider. */
     private static final int TEMPLATE_AT = 4 + NAME_BYTES + 4 + 4 + 1;
-    /** The texts {@code datcollate} and {@code datctype} follow the columns of fixed length. */
-    private static final int LOCALES_AT = 96;
-
-    /** @param icuLocale null for a collation of the C library */
-    record Collation(@Nullable String icuLocale, String version) {}
-
     /**
      * Returns the number of the file in {@code global} that holds the table.
      *
@@ -95,32 +87,11 @@ record StoredDatabase(
     private static StoredDatabase of(HeapRow version) {
         ByteBuffer columns = version.columns();
         CatalogRow row = CatalogRow.ofOther(columns).orElseThrow();
-        List<String> texts = new ArrayList<>();
-        int at = LOCALES_AT;
-        // A short text begins with one odd byte, whose other bits are the length with that byte.
-        while (at < columns.limit() && (columns.get(at) & 1) == 1) {
-            int length = (columns.get(at) & 0xff) >> 1;
-            if (length < 1 || at + length > columns.limit()) {
-                break;
-            }
-            texts.add(StandardCharsets.ISO_8859_1
-                    .decode(columns.slice(at + 1, length - 1))
-                    .toString());
-            at += length;
-        }
-        // The texts after the first two may be null, and take no room then.
-        byte provider = columns.get(TEMPLATE_AT - 1);
-        Collation collation = texts.stream()
-                .skip(2)
-                .filter(text -> text.matches("[0-9]+(\\.[0-9]+)+") && (provider == 'c' || provider == 'i'))
-                .findFirst()
-                .map(text -> new Collation(provider == 'i' ? texts.get(2) : null, text))
-                .orElse(null);
+        List<String> texts = CatalogTexts.of(columns, CatalogTexts.OF_DATABASE_AT);
         return new StoredDatabase(
                 row.oid(),
                 row.name(),
                 columns.get(TEMPLATE_AT) != 0,
-                new TreeSet<>(texts.subList(0, Math.min(2, texts.size()))),
-                collation);
+                new TreeSet<>(texts.subList(0, Math.min(2, texts.size()))));
     }
 }

@@ -1,5 +1,8 @@
 package io.tidemark.pipeline.restore.run;
 
+import io.tidemark.pipeline.restore.server.Gate;
+import java.util.function.Function;
+
 import static io.tidemark.pipeline.base.control.Await.awaitDone;
 import static io.tidemark.pipeline.restore.request.Note.Kind.ROUTINE;
 import static io.tidemark.pipeline.restore.request.Note.Kind.SERVER;
@@ -128,7 +131,7 @@ final class DirectoryRestorer {
      * A restore. Returns what the user should know after it. Fails with {@link SourceLost} if the repository failed; after that nothing more
      * is written. The stages of {@code FileRestorer.out} run while {@link BackupFiles} writes.
      */
-    List<Note> run() {
+    List<Note> run(Function<RestorePlan, List<String>> closing) {
         keys = prepareKeys();
         try {
             findOldKeys();
@@ -151,6 +154,7 @@ final class DirectoryRestorer {
             step("the links", directories::makeLinks);
             step(DIRECTORIES, () -> directories.finish(keys));
             remarks.addAll(SERVER.of(deferred.divert(keys)));
+            remarks.addAll(SERVER.of(closing.apply(plan)));
             step("global/pg_control", directories::publish);
             return remarks;
         } catch (SourceLost lost) {
@@ -214,6 +218,8 @@ final class DirectoryRestorer {
 
     private void writeOwnFiles() throws IOException {
         remarks.addAll(new OwnFiles(plan, directories.root(), clock).write());
+        // The cluster that was there may be a restore that has not finished.
+        Gate.remove(plan.directory());
         if (keys != null) {
             Path root = plan.places().root();
             remarks.addAll(SERVER.of(new RestoredKeyFiles(root, directories.root()).write(keys)));

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.restore.run;
 
+import java.util.function.Function;
+
 import static io.tidemark.pipeline.restore.request.Note.Kind.SERVER;
 
 import io.tidemark.crypto.CryptoException;
@@ -35,8 +37,14 @@ public record Execution(Planner planner, RangeReading reading, EventLog events) 
      * @param anew is called with each plan that takes over, before it is carried out
      */
     public Restored run(RestorePlan plan, List<Planner.Offer> offers, Progress progress, Consumer<RestorePlan> anew) {
+        return run(plan, offers, progress, anew, any -> List.of());
+    }
+
+    /** @param closing is called when all files are there, before PostgreSQL can start on them. It returns what the user should know */
+    public Restored run(RestorePlan plan, List<Planner.Offer> offers, Progress progress, Consumer<RestorePlan> anew,
+            Function<RestorePlan, List<String>> closing) {
         try {
-            return withFailover(plan, offers, new ContinuedProgress(progress), anew);
+            return withFailover(plan, offers, new ContinuedProgress(progress), anew, closing);
         } catch (TidemarkException failure) {
             List<Planner.Offer> all = without(plan, offers);
             all.add(0, new Planner.Offer(plan.source().name(), Mono.just(plan.source())));
@@ -45,7 +53,7 @@ public record Execution(Planner planner, RangeReading reading, EventLog events) 
     }
 
     private Restored withFailover(
-            RestorePlan first, List<Planner.Offer> offers, Progress progress, Consumer<RestorePlan> anew) {
+            RestorePlan first, List<Planner.Offer> offers, Progress progress, Consumer<RestorePlan> anew, Function<RestorePlan, List<String>> closing) {
         List<RuntimeException> failures = new ArrayList<>();
         List<Note> remarks = new ArrayList<>();
         RestorePlan plan = first;
@@ -54,7 +62,7 @@ public record Execution(Planner planner, RangeReading reading, EventLog events) 
         while (true) {
             DirectoryRestorer restorer = new DirectoryRestorer(plan, before, progress, reading, planner);
             try {
-                remarks.addAll(restorer.run());
+                remarks.addAll(restorer.run(closing));
                 return new Restored(plan, remarks);
             } catch (SourceLost lost) {
                 failures.add(lost.why());

@@ -90,7 +90,7 @@ public final class AutoConf {
                         .anyMatch(one -> one.name().equals(name)
                                 && (!isForAWhile(one) || one.value().equals(value(line))))
                 || unwanted.contains(name)
-                || LoginGate.has(line)
+                || Gate.has(line)
                 || name.equals("recovery_target")
                 || name.startsWith("recovery_target_");
     }

@@ -120,7 +120,7 @@ public record SummarizerSetting(List<ServerSetting> settings, List<String> notes
     /** The summarizer begins with the oldest segment. From there on, it must need no other timeline than the server's last one. A restore that has not opened the server still changes its settings. */
     private static boolean isSafe(Path dataDirectory) throws IOException {
         if (Files.exists(RestoredPaths.RECOVERY_SIGNAL.under(dataDirectory))
-                || Files.exists(dataDirectory.resolve(RestoredPaths.START))
+                || Files.exists(dataDirectory.resolve(RestoredPaths.GATE))
                 || PostmasterPid.ifReadable(dataDirectory)
                         .filter(PostmasterPid::isReady)
                         .isEmpty()) {

@@ -23,6 +23,12 @@ record Course(Path directory, Lsn redo, long walBytes, ExpectedEnd end) {
         return new Course(plan.directory(), plan.draft().backup().redo(), plan.walBytes(), ExpectedEnd.of(plan));
     }
 
+    /** Returns a course that may end anywhere on the plan's timelines. */
+    Course toAnyEnd() {
+        return new Course(
+                directory, redo, walBytes, new ExpectedEnd(redo, null, ExpectedEnd.Aim.END_OF_WAL, end.path(), end.size()));
+    }
+
     JsonObject json() {
         JsonObject json = new JsonObject();
         json.addProperty("redo", redo.toString());

@@ -1,5 +1,9 @@
 package io.tidemark.pipeline.restore.start;
 
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.Set;
+
 import static io.tidemark.pipeline.base.control.Await.await;
 import static io.tidemark.pipeline.base.control.Await.within;
 import static java.util.Objects.requireNonNull;
@@ -63,7 +67,7 @@ public final class DatabaseTrial {
             + " format('ALTER COLLATION %s REFRESH VERSION', oid::regcollation), quote_ident(current_database())"
             + USED_COLLATIONS + " AND collversion IS NOT NULL";
 
-    private final RestorePlan plan;
+    private final Subject subject;
     private final List<Login> logins;
     private final Purpose purpose;
     private final Map<String, String> settings;
@@ -98,20 +102,32 @@ public final class DatabaseTrial {
         }
     }
 
+    /**
+     * The server that is tried.
+     *
+     * @param emptied the OIDs of the databases that came back without their data
+     * @param libraries those that the origin has preloaded, and that this server should load too
+     */
+    public record Subject(Path directory, Set<Long> emptied, List<String> libraries) {
+        public static Subject of(RestorePlan plan) {
+            return new Subject(plan.directory(), plan.databases().leftOut().keySet(), HostNeeds.ofOrigin(plan));
+        }
+    }
+
     /** @param logins are tried in this order */
-    public DatabaseTrial(RestorePlan plan, List<Login> logins, Purpose purpose) {
-        this.plan = plan;
+    public DatabaseTrial(Subject subject, List<Login> logins, Purpose purpose) {
+        this.subject = subject;
         this.logins = logins;
         this.purpose = purpose;
-        this.settings = settingsOf(plan);
+        this.settings = settingsOf(subject.directory());
         this.host = HostLibraries.of(
-                new ServerPrograms(null, plan.directory(), "").ofOrigin().orElse(null),
+                new ServerPrograms(null, subject.directory(), "").ofOrigin().orElse(null),
                 setting("dynamic_library_path"));
     }
 
-    private static Map<String, String> settingsOf(RestorePlan plan) {
+    private static Map<String, String> settingsOf(Path directory) {
         try {
-            return ServerConfiguration.ofLastStart(plan.directory());
+            return ServerConfiguration.ofLastStart(directory);
         } catch (IOException unreadable) {
             return Map.of();
         }
@@ -131,7 +147,7 @@ public final class DatabaseTrial {
     /** @param first databases in which the list of all may be read */
     public Outcome run(List<String> first) {
         String synchronous = setting("synchronous_standby_names");
-        if (!synchronous.isBlank() && plan.request().destination().standby() == null) {
+        if (!synchronous.isBlank()) {
             notes.add(
                     "all commits wait until a standby or Tidemark's receiver connects, because synchronous_standby_names is '"
                             + synchronous
@@ -169,7 +185,7 @@ public final class DatabaseTrial {
 
     private void readCluster(PostgresConnection session) {
         for (Row row : rows(session, DATABASES)) {
-            if (!plan.databases().leftOut().containsKey(Long.parseLong(text(row, 0)))) {
+            if (!subject.emptied().contains(Long.parseLong(text(row, 0)))) {
                 allowsLogin.put(
                         ServerEncoding.guess(requireNonNull(row.bytes("datname"))),
                         text(row, 2).equals("t"));
@@ -209,7 +225,7 @@ public final class DatabaseTrial {
 
     /** @param used the libraries of the database's functions */
     private void judgeLibraries(String database, List<String> used, ColumnLibraries columns) {
-        List<String> preloaded = HostNeeds.ofOrigin(plan);
+        List<String> preloaded = subject.libraries();
         List<String> missing = used.stream().filter(host::lacks).toList();
         if (!missing.isEmpty()) {
             String lack = "its functions need " + LostState.named(missing) + ", which this host lacks";
@@ -274,7 +290,7 @@ public final class DatabaseTrial {
                 }
             }
         }
-        return refusals.stream().findFirst();
+        return refusals.stream().min(Comparator.comparing(why -> why.contains("event_triggers")));
     }
 
     static boolean keepsEverybodyOut(TidemarkException failure) {

@@ -50,13 +50,6 @@ public final class HostNeeds {
         return plan.withNotes(notes);
     }
 
-    /** Returns a text for each database whose default collation has another version on this host, as far as that can be seen without a server. */
-    public static List<String> otherCollations(RestorePlan plan, ServerPrograms programs, Scheduler cpu) {
-        return new BackupFacts(plan, cpu)
-                .otherCollations(programs.likely(plan.draft().backup().cluster().postgres())
-                        .orElse(null));
-    }
-
     /** The GNU C library's program complains if it cannot set a locale. Other libraries accept every name. */
     private static boolean lacksLocale(String locale) {
         return !BUILT_IN.contains(locale)

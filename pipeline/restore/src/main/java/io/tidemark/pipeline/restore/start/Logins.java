@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.restore.start;
 
+import io.tidemark.pipeline.restore.server.Gate;
+
 import static io.tidemark.pipeline.base.control.Await.await;
 import static io.tidemark.pipeline.base.control.Await.awaitCleanUp;
 import static java.util.Objects.requireNonNull;
@@ -13,7 +15,6 @@ import io.tidemark.pipeline.postgres.PostgresConnection;
 import io.tidemark.pipeline.postgres.QueryResult;
 import io.tidemark.pipeline.postgres.SessionMode;
 import io.tidemark.pipeline.postgres.conninfo.Conninfo;
-import io.tidemark.pipeline.restore.server.LoginGate;
 import io.tidemark.pipeline.restore.start.ServerStart.Access;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,15 +29,22 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The ways into a server that a restore has started. Blocks. */
-record Logins(ServerProcess server, Access access) {
+record Logins(ServerProcess server, Access access, int postgres) {
+    static final int LOGIN_TRIGGERS_SINCE = 17;
+
+    /** Only a superuser may give this option. */
+    private static final String WITHOUT_TRIGGERS = " -c event_triggers=off";
+
     private static final List<String> KEYWORDS = List.of("user", "passfile", "dbname");
     private static final Set<String> THIS_HOST = Set.of("localhost", "127.0.0.1", "::1");
     private static final Set<String> VARIABLES = Set.of("HOME", "PGUSER", "PGPASSWORD", "PGPASSFILE");
 
-    /** pg_hba.conf often lets Tidemark's role into one database only, and the owner of the data directory into all. */
+    /** pg_hba.conf often lets Tidemark's role into one database only, and the owner of the data directory into all. Logins that fire no trigger come first. */
     List<DatabaseTrial.Login> all() {
-        return connections()
-                .map(connection -> login(() -> settings(connection, Map.of())))
+        Stream<Map<String, String>> options = postgres < LOGIN_TRIGGERS_SINCE
+                ? Stream.of(Map.of())
+                : Stream.of(Map.of("options", WITHOUT_TRIGGERS), Map.of());
+        return options.flatMap(more -> connections().map(connection -> login(() -> settings(connection, more))))
                 .toList();
     }
 
@@ -44,7 +52,7 @@ record Logins(ServerProcess server, Access access) {
     List<DatabaseTrial.Login> pastTheGate() {
         return connections()
                 .map(connection -> login(() ->
-                        settings(connection, Map.of("options", LoginGate.PASS)).withoutConversion()))
+                        settings(connection, Map.of("options", Gate.PASS + (postgres < LOGIN_TRIGGERS_SINCE ? "" : WITHOUT_TRIGGERS))).withoutConversion()))
                 .toList();
     }
 

@@ -1,5 +1,8 @@
 package io.tidemark.pipeline.restore.start;
 
+import io.tidemark.pipeline.postgres.StandbySettings;
+import java.nio.ByteBuffer;
+
 import static io.tidemark.pipeline.base.control.Await.awaitDone;
 import static io.tidemark.pipeline.base.control.Await.within;
 
@@ -34,8 +37,11 @@ import reactor.core.scheduler.Scheduler;
  */
 public final class RecoveryWatch {
     private static final Duration PAUSE = Duration.ofMillis(100);
-    /** The progress and the log are looked at once in so many pauses. */
+    /** The progress is looked at once in so many pauses. */
     private static final int PAUSES_OF_A_LOOK = 5;
+
+    /** After so many looks without progress, the settings are compared. */
+    private static final int LOOKS_UNTIL_STUCK = 6;
 
     private static final Duration TO_STOP = Duration.ofMinutes(1);
     private static final Pattern HISTORY_LINE =
@@ -78,10 +84,11 @@ public final class RecoveryWatch {
         ExpectedEnd expected = course.end();
         Instant begun = clock.instant();
         ServerProcess server = starting.get();
-        LongSupplier lowSettings = server.log().counter("because of insufficient parameter settings");
         Lsn redo = course.redo();
         long all = course.walBytes();
         long shown = 0;
+        long last = 0;
+        long stillLooks = 0;
         progress.expect(all);
         for (long round = 0; ; round++) {
             if (!server.isRunning()) {
@@ -92,13 +99,17 @@ public final class RecoveryWatch {
                 return recovered(promotion(server, expected, timeline.get()), timeline.get(), begun);
             }
             if (round % PAUSES_OF_A_LOOK == 0) {
-                requireNotStuck(server, lowSettings);
                 Optional<Lsn> paused = look.at(server);
                 if (paused.isPresent()) {
                     require(server, expected.faultOf(paused.get()));
                     return recovered(paused.get(), null, begun);
                 }
                 long done = Math.min(all, position(server).distanceFrom(redo));
+                stillLooks = done == last ? stillLooks + 1 : 0;
+                last = done;
+                if (stillLooks % LOOKS_UNTIL_STUCK == LOOKS_UNTIL_STUCK - 1) {
+                    requireNotStuck(server);
+                }
                 progress.advance(Math.max(0, done - shown));
                 shown = Math.max(shown, done);
             }
@@ -184,7 +195,8 @@ public final class RecoveryWatch {
                         + " program that has changed the target");
     }
 
-    private void stop(ServerProcess server) {
+    /** Returns when the server has ended. */
+    void stop(ServerProcess server) {
         server.stop();
         while (server.isRunning()) {
             awaitDone(Mono.delay(PAUSE, timer));
@@ -211,11 +223,29 @@ public final class RecoveryWatch {
         }
     }
 
-    /** A hot standby waits for ever if a setting is lower than it was on the origin. */
-    private static void requireNotStuck(ServerProcess server, LongSupplier lowSettings) {
-        if (lowSettings.getAsLong() > 0) {
-            PostgresFailed failure =
-                    failed(server, "recovery cannot go on, because a setting is lower than it was on the origin");
+    /** A hot standby waits for ever if a setting is lower than it was on the origin. Replay has written the origin's value into {@code pg_control} by then. */
+    private void requireNotStuck(ServerProcess server) {
+        StandbySettings needed;
+        try {
+            needed = PgControl.standbySettings(
+                    ByteBuffer.wrap(WholeFile.SMALL.bytes(course.directory().resolve(PgControl.PATH))), PgControl.PATH);
+        } catch (IOException | IntegrityFailed beingWritten) {
+            return;
+        }
+        if (server.setting("hot_standby").filter("on"::equals).isEmpty()) {
+            return;
+        }
+        List<String> low = needed.byName().entrySet().stream()
+                .filter(one -> server.setting(one.getKey())
+                        .filter(value -> value.matches("[0-9]{1,9}") && Integer.parseInt(value) < one.getValue())
+                        .isPresent())
+                .map(one -> one.getKey() + " needs " + one.getValue())
+                .toList();
+        // The promotion takes raised settings out of the configuration again.
+        if (!low.isEmpty() && Files.exists(course.directory().resolve("recovery.signal"))) {
+            PostgresFailed failure = failed(
+                    server,
+                    "recovery cannot go on, because a setting is lower than it was on the origin (" + String.join(", ", low) + ")");
             server.stop();
             throw failure;
         }

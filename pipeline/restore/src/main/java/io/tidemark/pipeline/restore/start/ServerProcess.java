@@ -1,5 +1,9 @@
 package io.tidemark.pipeline.restore.start;
 
+import io.tidemark.pipeline.postgres.ShortProgram;
+import java.util.ArrayList;
+import java.util.Map;
+
 import static io.tidemark.pipeline.base.control.Await.awaitDone;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
@@ -74,7 +78,7 @@ public final class ServerProcess {
     }
 
     /** Returns the program and the arguments of the server itself. Source: PostgreSQL 17, {@code CreateOptsFile}. */
-    List<String> command() throws IOException {
+    private List<String> command() throws IOException {
         return Stream.of(WholeFile.SMALL
                         .utf8(data.resolve("postmaster.opts"))
                         .strip()
@@ -151,15 +155,35 @@ public final class ServerProcess {
 
     /** Asks the server for a fast shutdown, and returns at once. */
     void stop() {
-        postmaster().ifPresent(pid -> {
-            try {
-                awaitDone(Mono.fromFuture(new ProcessBuilder("/bin/sh", "-c", "kill -INT " + pid)
-                        .start()
-                        .onExit()));
-            } catch (IOException e) {
-                ProcessHandle.of(pid).ifPresent(ProcessHandle::destroy);
-            }
-        });
+        if (!signal("INT")) {
+            postmaster().flatMap(ProcessHandle::of).ifPresent(ProcessHandle::destroy);
+        }
+    }
+
+    /** The server reads its configuration again before it accepts the next connection. */
+    void reload() {
+        if (!signal("HUP")) {
+            throw new PostgresFailed(
+                    "the server cannot be told to read its configuration again, so it still refuses logins",
+                    "reload it, or start it if it has ended");
+        }
+    }
+
+    private boolean signal(String name) {
+        return postmaster()
+                .flatMap(pid -> ShortProgram.answer(List.of("/bin/sh", "-c", "kill -" + name + " " + pid), Map.of()))
+                .isPresent();
+    }
+
+    /** Returns the value that a start with the same command would give a setting; empty if the program does not tell. */
+    Optional<String> setting(String name) {
+        try {
+            List<String> words = new ArrayList<>(command());
+            words.addAll(1, List.of("-C", name));
+            return ShortProgram.answer(words, Map.of()).flatMap(answer -> answer.lines().reduce((earlier, last) -> last));
+        } catch (IOException notStarted) {
+            return Optional.empty();
+        }
     }
 
     private static String title(ProcessHandle process) {

@@ -1,5 +1,25 @@
 package io.tidemark.pipeline.restore.start;
 
+import io.tidemark.pipeline.base.config.ClusterSettings;
+import io.tidemark.pipeline.base.config.RepositorySettings;
+import io.tidemark.pipeline.base.event.HostTime;
+import io.tidemark.pipeline.base.failure.HintedMessage;
+import io.tidemark.pipeline.base.host.ShellWord;
+import io.tidemark.pipeline.restore.files.RestoredPaths;
+import io.tidemark.pipeline.restore.opening.Corrections;
+import io.tidemark.pipeline.restore.opening.DatabaseStates;
+import io.tidemark.pipeline.restore.opening.Forecast;
+import io.tidemark.pipeline.restore.server.Gate;
+import io.tidemark.pipeline.runtime.Site;
+import java.time.temporal.ChronoUnit;
+import java.util.EnumSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import static java.util.Objects.requireNonNull;
+
+import io.tidemark.pipeline.restore.opening.Corrections.Kind;
 import io.tidemark.pipeline.base.event.Progress;
 import io.tidemark.pipeline.base.failure.PostgresFailed;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
@@ -31,11 +51,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Scheduler;
 
-/** {@code restore --start}: starts the restored server with its own configuration, and waits for its target. */
+/**
+ * Sees to it that a restored server is closed until it is right. With {@code --start}, it also starts the server with its own configuration, and waits for
+ * its target. Without that, it runs the server only if something may have to be corrected.
+ */
 public final class ServerStart {
-    /** The port of a copy, beside an origin that has the default. */
-    private static final int PORT_OF_COPIES = 5433;
-
     private final StartCommand command;
     private final ServerPrograms programs;
     private final @Nullable Integer port;
@@ -45,6 +65,12 @@ public final class ServerStart {
 
     /** Found before {@code --in-place} renames the directory that tells it. */
     private @Nullable Path program;
+
+    /** Why this process cannot run the server; null if it can. */
+    private @Nullable UsageError obstacle;
+
+    /** Null unless the restore has left the server closed. */
+    private @Nullable StartRecord record;
 
     /**
      * @param port null for the configured one, or for 5433 if the server is a copy
@@ -77,17 +103,41 @@ public final class ServerStart {
      * @param opensAtOnce whether the indexes stay unchecked
      * @param setsArchivingUpLater whether production cannot archive yet, because its host has no configuration
      */
-    public record Wishes(OwnCommand typed, boolean opensAtOnce, boolean setsArchivingUpLater) {}
+    public record Wishes(OwnCommand typed, boolean opensAtOnce, boolean setsArchivingUpLater, Clock clock) {}
 
     /**
      * What a start works with.
      *
      * @param progress shows a step of this name while it runs
      */
-    public record Means(Access access, ArchiveProof proof, Clock clock, Scheduler timer, Shown progress) {}
+    public record Means(Access access, ArchiveProof proof, Clock clock, Scheduler timer, Shown progress) {
+        public static Means of(Site site, ClusterSettings cluster, Shown progress) {
+            return new Means(
+                    new Access(site.postgres(), Objects.toString(cluster.connection(), ""), site.engine().environment()),
+                    new ArchiveProof(
+                            () -> site.configuration().repositories(List.of()).stream()
+                                    .filter(RepositorySettings::required)
+                                    .collect(Collectors.toMap(
+                                            RepositorySettings::name,
+                                            repository -> site.store(cluster, repository),
+                                            (one, other) -> one,
+                                            TreeMap::new)),
+                            site.files()),
+                    site.clock(),
+                    site.files(),
+                    progress);
+        }
+    }
 
     /** Shows the progress of steps. */
     public interface Shown {
+        Shown NOT = new Shown() {
+            @Override
+            public <T> T during(String what, Function<Progress, T> steps) {
+                return steps.apply(Progress.silent());
+            }
+        };
+
         <T> T during(String what, Function<Progress, T> steps);
     }
 
@@ -95,7 +145,9 @@ public final class ServerStart {
     public enum Stay {
         RUNNING,
         /** Nobody can connect to it, and it is shut down when it has been promoted. Another program starts it then. */
-        UNTIL_PROMOTED
+        UNTIL_PROMOTED,
+        /** The same, but only if something may have to be corrected. Otherwise the user's own start recovers it. */
+        ONLY_TO_CORRECT
     }
 
     /**
@@ -103,15 +155,20 @@ public final class ServerStart {
      *
      * @param usableDatabases those that were tried, and work
      * @param notes what was not checked, and what is different from the origin
+     * @param port null if the server is stopped
      * @param archiving null unless the server runs in its origin's place
+     * @param start the command that starts a stopped server
+     * @param resume the command that ends a pause; null if SQL does
      */
     public record Started(
             @Json.Inline Recovered recovered,
-            int port,
+            @Json.IfPresent @Nullable Integer port,
             Path log,
             List<String> usableDatabases,
             @Message List<String> notes,
-            @Json.IfPresent ArchiveProof.@Nullable Archiving archiving) {}
+            @Json.IfPresent ArchiveProof.@Nullable Archiving archiving,
+ @Json.IfPresent @Nullable String start,
+ @Json.IfPresent @Message @Nullable String resume) {}
 
     /** @param fault what the command ends with, after it has reported the start; null if all is well */
     public record Outcome(Started started, @Nullable PostgresFailed fault) {
@@ -122,16 +179,43 @@ public final class ServerStart {
         }
     }
 
+    /** Returns whether the user has asked for a start. */
+    public boolean isAskedFor() {
+        return stay != Stay.ONLY_TO_CORRECT;
+    }
+
     /** Fails if the server could not be started after this plan, as far as that is known before anything is written. */
     public void requirePossible(RestorePlan plan) {
+        int postgres = plan.draft().backup().cluster().postgres();
+        boolean isDebians = command.debian(plan.directory()).isPresent();
+        try {
+            ServerProcess.requireUnprivileged();
+            program = programs.server(postgres);
+            if (!plan.hasConfiguration() && ServerCommands.configuration(plan, command).isEmpty()) {
+                throw new UsageError(
+                        "the backup has no postgresql.conf, and none is known for '" + plan.directory() + "'",
+                        "add --with-config. Or restore without --start, and start the server with its configuration");
+            }
+        } catch (UsageError cannotRun) {
+            obstacle = cannotRun;
+        }
+        if (!isAskedFor()) {
+            return;
+        }
         ServerProcess.requireUnprivileged();
+        if (obstacle != null && (!isDebians || stay != Stay.RUNNING)) {
+            throw obstacle;
+        }
         Path parent = log == null ? null : log.getParent();
         if (log != null
                 && (Files.isDirectory(log) || !Files.isWritable(Files.exists(log) || parent == null ? log : parent))
                 && !plan.directory().equals(parent)) {
             throw new UsageError("--log '" + log + "' cannot be written");
         }
-        var unused = words(plan);
+        if (isDebians && port != null) {
+            throw new UsageError("--port has no meaning here: '" + plan.directory() + "' is started by "
+                    + String.join(" ", command.debian(plan.directory()).orElseThrow()));
+        }
         ConfigurationPlan.Debian planned = plan.config().debian();
         if (planned != null && port != null) {
             throw new UsageError(
@@ -151,7 +235,7 @@ public final class ServerStart {
     public Optional<Integer> port(RestorePlan plan) {
         boolean isCopy = plan.request().destination().needsOtherPort()
                 && command.debian(plan.directory()).isEmpty();
-        return Optional.ofNullable(port).or(() -> isCopy ? Optional.of(PORT_OF_COPIES) : Optional.empty());
+        return Optional.ofNullable(port).or(() -> isCopy ? Optional.of(ServerCommands.PORT_OF_COPIES) : Optional.empty());
     }
 
     private static void requireFree(int port) {
@@ -165,78 +249,170 @@ public final class ServerStart {
         }
     }
 
-    private List<String> words(RestorePlan plan) {
-        Path data = plan.directory();
-        Optional<List<String>> debian = command.debian(data);
-        if (debian.isPresent()) {
-            if (port != null) {
-                throw new UsageError(
-                        "--port has no meaning here: '" + data + "' is started by " + String.join(" ", debian.get()));
-            }
-            return log == null
-                    ? debian.get()
-                    : Stream.concat(debian.get().stream(), Stream.of("--", "-l", log.toString()))
-                            .toList();
-        }
-        // A data_directory in the restored configuration would lead to the origin.
-        if (program == null) {
-            program = programs.server(plan.draft().backup().cluster().postgres());
-        }
-        List<String> words =
-                new ArrayList<>(List.of(program.toString(), "-D", data.toString(), "-c", "data_directory=" + data));
-        port(plan).ifPresent(number -> words.addAll(List.of("-p", number.toString())));
-        if (stay == Stay.UNTIL_PROMOTED) {
-            // A server needs some socket, and only the owner can reach one in the data directory. This path is
-            // relative, so it is never too long.
-            words.addAll(List.of("-c", "listen_addresses=", "-c", "unix_socket_directories=."));
-        } else if (PatroniSigns.in(plan)) {
-            // The address in the configuration is that of the node that took the backup.
-            words.addAll(List.of("-c", "listen_addresses=127.0.0.1"));
-        }
-        plan.configurationElsewhere().ifPresent(file -> words.addAll(List.of("-c", "config_file=" + file)));
-        if (!plan.hasConfiguration()) {
-            String file = StartCommand.usedBefore(data)
-                    .orElseThrow(() -> new UsageError(
-                            "--start: the backup has no postgresql.conf, and none is known for '" + data + "'",
-                            "restore without --start, and start the server with its configuration"));
-            words.addAll(List.of("-c", "config_file=" + file));
-        }
-        return words;
-    }
-
-    /**
-     * Starts the server of a restore that has been carried out, and returns when it has reached the target and is open to clients.
-     *
-     * @throws PostgresFailed also if one of its databases cannot be used. The server runs on then, for the sake of the others
-     */
-    public Outcome run(RestorePlan plan, Means means) {
-        Path file = log == null ? plan.directory().resolve("server.log") : log;
+    /** Closes the server of a restore whose files are complete, unless it is proved that the server needs nothing. Returns what the user should know. */
+    public List<String> close(RestorePlan plan) {
         Destination destination = plan.request().destination();
-        StartRecord start = new StartRecord(
-                StartRecord.digest(wishes.typed()),
-                words(plan),
-                file,
-                log == null ? command.debianLog(plan.directory()).orElse(file) : file,
-                destination.lineage(),
-                !wishes.setsArchivingUpLater() && !plan.settings().contains(new ServerSetting("archive_mode", "off")),
-                Course.of(plan));
-        StartedServer server = new StartedServer(start, means, wishes, stay);
-        if (destination.action() == Destination.Action.PAUSE) {
-            return server.untilPaused(plan);
+        Set<Kind> wanted = wanted(destination.lineage());
+        // The catalogs of an instant recovery can be read only after the mount.
+        Forecast forecast = destination.instant() == null ? forecast(plan) : Forecast.ofDoubt(wanted);
+        Map<Kind, String> reasons = forecast.all();
+        List<String> notes = new ArrayList<>();
+        if (obstacle != null && (forecast.found().isEmpty() || wishes.opensAtOnce()) && !isAskedFor()) {
+            // The server may well run on another host, or in another container.
+            reasons.values().forEach(reason -> notes.add("not checked, because PostgreSQL cannot be run here: " + reason));
+            reasons = Map.of();
         }
-        start.close();
-        return server.untilOpen(plan);
+        boolean promotes = destination.action() == Destination.Action.PROMOTE;
+        if (reasons.isEmpty() && !isAskedFor()) {
+            return notes;
+        }
+        record = new StartRecord(
+                new StartRecord.Order(
+                        StartRecord.digest(wishes.typed()),
+                        wishes.clock().instant().truncatedTo(ChronoUnit.SECONDS),
+                        destination.lineage(),
+                        destination.action(),
+                        !wishes.setsArchivingUpLater()
+                                && !plan.settings().contains(new ServerSetting("archive_mode", "off")),
+                        HostNeeds.ofOrigin(plan)),
+                ServerCommands.of(plan, command, program),
+                Course.of(plan),
+                Set.copyOf(reasons.keySet()),
+                null,
+                DatabaseStates.atFirst(plan.databases().leftOut().keySet()));
+        String because = String.join("; ", reasons.values());
+        if (promotes) {
+            record.stored().close(reasons.isEmpty() ? Gate.LOGINS : Gate.LOGINS_AND_WORKERS);
+            if (!isAskedFor()) {
+                notes.add("the restore runs the recovery itself, and checks the server before any client comes: " + because);
+            }
+        } else if (!reasons.isEmpty()) {
+            record.stored().close(Gate.WRITES);
+            notes.add("the server cannot be corrected before its promotion: " + because
+                    + ". Until then, indexes on text may miss rows, and dblink reaches other servers. It stays read-only until you run "
+                    + resume());
+        }
+        return notes;
+    }
+
+    private Set<Kind> wanted(Destination.Lineage lineage) {
+        Set<Kind> kinds = EnumSet.allOf(Kind.class);
+        kinds.removeIf(kind -> kind == Kind.INDEXES ? wishes.opensAtOnce() : lineage != Destination.Lineage.COPY);
+        return kinds;
+    }
+
+    private Forecast forecast(RestorePlan plan) {
+        return Forecast.of(
+                plan, wanted(plan.request().destination().lineage()), program == null ? null : program.getParent());
+    }
+
+    private String resume() {
+        return wishes.typed().offer(List.of(new OwnCommand.Option("--action", "promote")));
     }
 
     /**
-     * Finishes the start of an earlier run of the same command; empty if there is none. Over a server that is stopped, a restore in place begins
-     * anew instead, because its target may be another one by now.
+     * Goes on after a restore has been carried out. Returns when the server has reached the target and is right; empty if nothing has to be run.
+     *
+     * @throws PostgresFailed also if one of its databases cannot be used. The server is open then, for the sake of the others
+     */
+    public Optional<Outcome> run(RestorePlan plan, Means means) {
+        StartRecord closed = record;
+        Destination destination = plan.request().destination();
+        if (closed == null || (destination.action() != Destination.Action.PROMOTE && !isAskedFor())) {
+            return Optional.empty();
+        }
+        if (destination.instant() != null && forecast(plan).all().isEmpty()) {
+            closed = closed.needing(Set.of());
+            if (destination.action() == Destination.Action.PROMOTE) {
+                closed.stored().close(Gate.LOGINS);
+            } else {
+                closed.remove();
+            }
+        }
+        return Optional.of(
+                destination.action() == Destination.Action.PROMOTE
+                        ? open(closed, means, List.of())
+                        : untilPaused(closed, means));
+    }
+
+    /**
+     * Finishes an earlier run of the same command; empty if there is none. Over a server that is stopped, a restore in place begins anew instead, because its
+     * target may be another one by now. Only the end of a pause goes on there too.
      */
     public Optional<Outcome> finish(Destination destination, Means means) {
-        return StartRecord.in(destination.directory())
-                .filter(start -> stay == Stay.RUNNING && start.command().equals(StartRecord.digest(wishes.typed())))
-                .filter(start ->
-                        destination.onto() == Destination.Onto.NOTHING || RunningServer.runsIn(start.directory()))
-                .map(start -> new StartedServer(start, means, wishes, stay).untilOpen(null));
+        StartRecord earlier = StartRecord.in(destination.directory())
+                .filter(one -> !wishes.typed().words().isEmpty() && destination.action() == Destination.Action.PROMOTE)
+                .filter(one -> one.restore().command().equals(StartRecord.digest(wishes.typed())))
+                .filter(one -> destination.onto() == Destination.Onto.NOTHING
+                        || one.restore().action() != Destination.Action.PROMOTE
+                        || RunningServer.runsIn(one.directory()))
+                .orElse(null);
+        if (earlier == null) {
+            return Optional.empty();
+        }
+        ServerProcess.requireUnprivileged();
+        ServerCommands commands = earlier.commands();
+        if (commands.program() == null || programs.chosen() != null) {
+            commands = commands.with(programs.server(commands.postgres()));
+        }
+        String note = "this run has only finished the restore of " + HostTime.seconds(earlier.restore().time());
+        return Optional.of(open(earlier.with(commands), means, List.of(note)));
+    }
+
+    private Outcome open(StartRecord closed, Means means, List<String> first) {
+        if (obstacle != null && !closed.needed().isEmpty()) {
+            throw new PostgresFailed(
+                    "the files are restored, but the server stays closed to clients, because it cannot be checked: "
+                            + HintedMessage.read(String.valueOf(obstacle.getMessage())).text(),
+                    obstacle.hint().map(remedy -> remedy + ". ").orElse("")
+                            + "Then run the same command again. To use the server unchecked, remove "
+                            + closed.directory().resolve(RestoredPaths.UNFINISHED),
+                    obstacle);
+        }
+        Opening opening = new Opening(closed, wanted(closed.restore().lineage()), launch(closed), means);
+        Optional<ServerProcess> server = opening.run();
+        StartRecord done = opening.record();
+        List<String> notes = new ArrayList<>(first);
+        notes.addAll(done.databases().notes());
+        Path script = done.directory().resolve(Corrections.SCRIPT);
+        if (done.restore().lineage() == Destination.Lineage.COPY && Files.exists(script)) {
+            notes.add("to connect the copy to production again: psql -p "
+                    + server.map(ServerProcess::port).orElse("PORT") + " -d postgres -f " + ShellWord.of(script));
+        }
+        ServerTrial trial = new ServerTrial(done, requireNonNull(done.recovered()), output(done, server.isPresent()), notes);
+        try {
+            return server.map(running -> trial.running(opening.logins(running), means.proof(), null))
+                    .orElseGet(trial::stopped);
+        } finally {
+            if (done.databases().unchecked().isEmpty() && !Thread.currentThread().isInterrupted()) {
+                done.remove();
+            }
+        }
+    }
+
+    /** Nothing can be corrected in a server that is read-only. */
+    private Outcome untilPaused(StartRecord closed, Means means) {
+        Opening.Launch launch = launch(closed);
+        Logins logins = new Logins(
+                ServerProcess.launch(requireNonNull(launch.forClients()), closed.directory(), launch.log()),
+                means.access(),
+                closed.commands().postgres());
+        Recovered recovered = means.progress()
+                .during("replay", progress -> new RecoveryWatch(closed.course(), means.clock(), means.timer())
+                        .follow(logins::server, server -> server.isReady() ? logins.paused() : Optional.empty(), progress));
+        return new ServerTrial(closed, recovered, output(closed, /* isRunning= */ true), List.of())
+                .running(logins, means.proof(), closed.needed().isEmpty() ? null : resume());
+    }
+
+    private Opening.Launch launch(StartRecord closed) {
+        return new Opening.Launch(
+                stay == Stay.RUNNING ? closed.commands().forClients(port, log) : null,
+                log == null ? closed.directory().resolve("server.log") : log);
+    }
+
+    private Path output(StartRecord closed, boolean isRunning) {
+        return command.debianLog(closed.directory())
+                .filter(any -> isRunning && log == null)
+                .orElse(launch(closed).log());
     }
 }

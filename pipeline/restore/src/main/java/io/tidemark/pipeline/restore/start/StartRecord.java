@@ -1,51 +1,70 @@
 package io.tidemark.pipeline.restore.start;
 
-import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.pipeline.base.failure.StoreFailed;
+import io.tidemark.pipeline.base.failure.SystemWords;
 import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.base.hint.OwnCommand;
-import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
+import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.repository.catalog.text.JsonFields;
+import io.tidemark.pipeline.repository.catalog.text.UtcTime;
 import io.tidemark.pipeline.repository.stage.DigestStage;
-import io.tidemark.pipeline.restore.files.DirectoryState;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
-import io.tidemark.pipeline.restore.files.SafeDirectory;
+import io.tidemark.pipeline.restore.opening.Corrections;
+import io.tidemark.pipeline.restore.opening.DatabaseStates;
 import io.tidemark.pipeline.restore.request.Destination;
-import io.tidemark.pipeline.restore.request.RestoreFailure;
-import io.tidemark.pipeline.restore.server.LoginGate;
+import io.tidemark.pipeline.restore.server.Gate;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
- * All that is needed to start a restored server, to follow it and to open it. It is in the data directory for as long as the server is closed, so
- * that the same command can finish an interrupted start.
+ * What must still happen to a restored server before clients and workers may use it. It is in the data directory until all is done, so that the same
+ * command can finish after any interruption.
  *
- * @param command a digest of the command that the user has typed
- * @param words start the server
- * @param log gets the output of these words
- * @param output where the server's own output goes
- * @param mustArchive whether the command fails if the server does not archive
+ * @param needed the corrections that may be needed; none if the restore has proved that
+ * @param recovered null until the server is known to have been promoted at its target
  */
 record StartRecord(
-        String command,
-        List<String> words,
-        Path log,
-        Path output,
-        Destination.Lineage lineage,
-        boolean mustArchive,
-        Course course) {
+        Order restore,
+        ServerCommands commands,
+        Course course,
+        Set<Corrections.Kind> needed,
+        @Nullable Recovered recovered,
+        DatabaseStates databases) {
+    private static final String FILE = RestoredPaths.UNFINISHED + "/pgsql_tmp.json";
 
-    /** The digest leaves out the options that change nothing in the restored directory. */
+    /**
+     * What the restore was asked for.
+     *
+     * @param command a digest of the command that the user has typed
+     * @param action what the server does at its target if the user starts it
+     * @param mustArchive whether the command fails if the server does not archive
+     * @param libraries those that the origin has preloaded, and that this server should load too
+     */
+    record Order(
+            String command,
+            Instant time,
+            Destination.Lineage lineage,
+            Destination.Action action,
+            boolean mustArchive,
+            List<String> libraries) {}
+
+    /** The digest leaves out the options that change nothing in the restored files. */
     static String digest(OwnCommand typed) {
         String words = String.join(
                 "\0",
-                typed.without("--open-at-once", "--yes", "--json", "--verbose", "--quiet")
+                typed.without("--start", "--open-at-once", "--yes", "--json", "--verbose", "--quiet")
+                        .withoutValuesOf("--action", "--pg-bin", "--port", "--log")
                         .words());
         return HexFormat.of().formatHex(DigestStage.newSha256().digest(words.getBytes(StandardCharsets.UTF_8)));
     }
@@ -54,59 +73,100 @@ record StartRecord(
         return course.directory();
     }
 
-    /** Stores this record, and closes the server from its next start on. */
-    void close() {
+    StartRecord with(ServerCommands other) {
+        return new StartRecord(restore, other, course, needed, recovered, databases);
+    }
+
+    StartRecord with(Recovered other) {
+        return new StartRecord(restore, commands, course, needed, other, databases);
+    }
+
+    StartRecord with(DatabaseStates other) {
+        return new StartRecord(restore, commands, course, needed, recovered, other);
+    }
+
+    StartRecord needing(Set<Corrections.Kind> other) {
+        return new StartRecord(restore, commands, course, Set.copyOf(other), recovered, databases);
+    }
+
+    /** Makes this record durable, and returns it. */
+    StartRecord stored() {
         JsonObject json = new JsonObject();
-        json.addProperty("what", "this server is closed to clients: run the same restore again");
-        json.addProperty("command", command);
-        JsonArray all = new JsonArray();
-        words.forEach(all::add);
-        json.add("words", all);
-        json.addProperty("log", log.toString());
-        json.addProperty("output", output.toString());
-        json.addProperty("lineage", lineage.name());
-        json.addProperty("mustArchive", mustArchive ? 1 : 0);
+        json.addProperty("what", "this restore has not finished: run the same tidemark command again");
+        json.addProperty("command", restore.command());
+        json.addProperty("time", UtcTime.format(restore.time()));
+        json.addProperty("lineage", restore.lineage().name());
+        json.addProperty("action", restore.action().name());
+        json.addProperty("mustArchive", restore.mustArchive() ? 1 : 0);
+        json.add("libraries", DatabaseStates.texts(restore.libraries()));
+        json.add("commands", commands.json());
         json.add("course", course.json());
-        try {
-            new SafeDirectory(directory(), DirectoryState.FRESH)
-                    .replace(FilePath.of(RestoredPaths.START), (json + "\n").getBytes(StandardCharsets.UTF_8));
-            LoginGate.close(directory());
-        } catch (IOException e) {
-            throw RestoreFailure.writing(RestoredPaths.START, e);
+        json.add("needed", DatabaseStates.texts(needed));
+        if (recovered != null) {
+            json.addProperty("end", recovered.end().toString());
+            json.addProperty("timeline", recovered.timeline());
+            json.addProperty("walBytes", recovered.walBytes());
+            json.addProperty("millis", recovered.millis());
         }
+        json.add("databases", databases.json());
+        change(data -> Gate.write(data.resolve(FILE), json + "\n"));
+        return this;
     }
 
-    /** Opens the server from its next reload or start on. */
+    void close(Gate gate) {
+        change(gate::close);
+    }
+
     void open() {
-        try {
-            LoginGate.open(directory());
-        } catch (IOException e) {
-            throw RestoreFailure.writing(RestoredPaths.AUTO_CONF.toString(), e);
-        }
+        change(Gate::open);
     }
 
+    /** Removes the gate too. */
     void remove() {
+        change(Gate::remove);
+    }
+
+    private interface Change {
+        void in(Path directory) throws IOException;
+    }
+
+    private void change(Change change) {
         try {
-            Files.deleteIfExists(directory().resolve(RestoredPaths.START));
+            change.in(directory());
         } catch (IOException e) {
-            throw RestoreFailure.writing(RestoredPaths.START, e);
+            throw new StoreFailed(
+                    "the restore cannot write in '" + directory() + "': " + SystemWords.of(e),
+                    "remove the cause, and run the same command again",
+                    e);
         }
     }
 
-    /** Returns empty if the directory has no record that can be read. */
+    /** Returns empty if the directory has no record that can be read, or if its files are not complete. */
     static Optional<StartRecord> in(Path directory) {
+        if (Files.notExists(directory.resolve(PgControl.PATH))) {
+            return Optional.empty();
+        }
         try {
-            JsonFields json = JsonFields.parse(
-                    RestoredPaths.START,
-                    ByteBuffer.wrap(WholeFile.SMALL.bytes(directory.resolve(RestoredPaths.START))));
+            JsonFields json = JsonFields.parse(FILE, ByteBuffer.wrap(WholeFile.SETTINGS.bytes(directory.resolve(FILE))));
             return Optional.of(new StartRecord(
-                    json.text("command"),
-                    json.texts("words", word -> word),
-                    json.parsed("log", Path::of),
-                    json.parsed("output", Path::of),
-                    json.parsed("lineage", Destination.Lineage::valueOf),
-                    json.integer("mustArchive", 0, 1) == 1,
-                    Course.of(directory.toRealPath(), json.object("course"))));
+                    new Order(
+                            json.text("command"),
+                            json.time("time"),
+                            json.parsed("lineage", Destination.Lineage::valueOf),
+                            json.parsed("action", Destination.Action::valueOf),
+                            json.integer("mustArchive", 0, 1) == 1,
+                            json.texts("libraries", library -> library)),
+                    ServerCommands.of(json.object("commands")),
+                    Course.of(directory.toRealPath(), json.object("course")),
+                    Set.copyOf(json.texts("needed", Corrections.Kind::valueOf)),
+                    json.has("end")
+                            ? new Recovered(
+                                    json.parsed("end", Lsn::parse),
+                                    json.whole("timeline", 1, 0xFFFF_FFFFL),
+                                    json.whole("walBytes", 0, Long.MAX_VALUE),
+                                    json.whole("millis", Long.MIN_VALUE, Long.MAX_VALUE))
+                            : null,
+                    DatabaseStates.of(json.object("databases"))));
         } catch (IOException | IllegalArgumentException none) {
             return Optional.empty();
         }

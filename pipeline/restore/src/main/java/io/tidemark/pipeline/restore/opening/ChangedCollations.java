@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.restore.opening;
 
+import java.util.function.Consumer;
+
 import static io.tidemark.pipeline.base.control.Await.await;
 import static java.util.Objects.requireNonNull;
 
@@ -19,24 +21,28 @@ import java.util.stream.Stream;
 
 /**
  * Checks the indexes of one database whose collation has another version on this host, and rebuilds those that fail. amcheck judges B-trees; all others are
- * rebuilt, and so are B-trees without amcheck. The new version is recorded last, so an interrupted run can be repeated. Blocks.
+ * rebuilt, and so are B-trees without amcheck. Then it corrects {@link RangePartitions}. The new version is recorded last, so an interrupted run can be repeated. Blocks.
  *
  * @param session a superuser's
  */
-record CollatedIndexes(PostgresConnection session, String database, Progress progress) {
-    /** Each row has the OID of a collation, a text for people, and the statement that records this host's version. */
+record ChangedCollations(PostgresConnection session, String database, Progress progress) {
+    /**
+     * Each row has the OID of a collation, a text for people, and the statement that records this host's version. The C library musl has no version, and
+     * REFRESH refuses a change from or to none.
+     */
     private static final String CHANGED = """
-            SELECT 100::oid, format('the default collation (%s, here %s)', datcollversion, here),
-                   format('ALTER DATABASE %I REFRESH COLLATION VERSION', datname)
-            FROM (SELECT * FROM pg_database WHERE datname = current_database() OFFSET 0) d, pg_database_collation_actual_version(d.oid) here
-            WHERE datcollversion <> here
-            UNION ALL
-            SELECT c.oid, format('collation %s (%s, here %s)', c.oid::regcollation, collversion, here),
-                   format('ALTER COLLATION %s REFRESH VERSION', c.oid::regcollation)
-            FROM (SELECT * FROM pg_collation WHERE collprovider IN ('c', 'i') AND collversion IS NOT NULL AND oid IN (
-                      SELECT refobjid FROM pg_depend WHERE refclassid = 'pg_collation'::regclass
-                      UNION ALL SELECT unnest(indcollation) FROM pg_index) OFFSET 0) c, pg_collation_actual_version(c.oid) here
-            WHERE collversion <> here""";
+        SELECT 100::oid, format('the default collation (%s, here %s)', coalesce(datcollversion, 'none'), coalesce(here, 'none')),
+            format('UPDATE pg_database SET datcollversion = %L WHERE oid = %s', here, d.oid)
+        FROM (SELECT * FROM pg_database WHERE datname = current_database() OFFSET 0) d, pg_database_collation_actual_version(d.oid) here
+        WHERE datcollversion IS DISTINCT FROM here
+        UNION ALL
+        SELECT c.oid, format('collation %s (%s, here %s)', c.oid::regcollation, coalesce(collversion, 'none'), coalesce(here, 'none')),
+            format('UPDATE pg_collation SET collversion = %L WHERE oid = %s', here, c.oid)
+        FROM (SELECT * FROM pg_collation WHERE collprovider IN ('c', 'i') AND oid IN (
+            SELECT refobjid FROM pg_depend WHERE refclassid = 'pg_collation'::regclass
+            UNION ALL SELECT unnest(indcollation) FROM pg_index
+            UNION ALL SELECT unnest(partcollation) FROM pg_partitioned_table) OFFSET 0) c, pg_collation_actual_version(c.oid) here
+        WHERE collversion IS DISTINCT FROM here""";
 
     /** Nothing records that an expression, or the comparison of a type such as jsonb, uses the default collation. */
     private static final String INDEXES = """
@@ -48,9 +54,6 @@ record CollatedIndexes(PostgresConnection session, String database, Progress pro
                     AND indclass::oid[] && ARRAY(SELECT oid FROM pg_opclass WHERE opcname IN ('jsonb_ops', 'record_ops'))))
             ORDER BY 1""";
 
-    private static final String PARTITIONED =
-            "SELECT partrelid::regclass FROM pg_partitioned_table WHERE partstrat = 'r' AND partcollation::oid[] && '%s'::oid[] ORDER BY 1";
-
     /** pg_tde does not encrypt temporary files, and parallel workers always write some. */
     private static final String IN_MEMORY = """
             SELECT set_config('temp_file_limit', '0', false), set_config('max_parallel_maintenance_workers', '0', false),
@@ -59,11 +62,16 @@ record CollatedIndexes(PostgresConnection session, String database, Progress pro
 
     private record Index(long oid, String name, boolean isBtree, boolean hasExpression, long bytes) {}
 
-    /** Returns what the user should know; nothing if no version has changed. */
-    List<String> correct() {
+    /** Returns whether a collation that the database uses has another version on this host. It changes nothing. */
+    static boolean areIn(PostgresConnection session) {
+        return !await(session.query(CHANGED)).rows().isEmpty();
+    }
+
+    /** @param notes gets what the user should know, before the new version is recorded */
+    void correct(Consumer<String> notes) {
         List<Row> changed = rows(CHANGED);
         if (changed.isEmpty()) {
-            return List.of();
+            return;
         }
         String collations = changed.stream().map(row -> text(row, 0)).collect(Collectors.joining(",", "{", "}"));
         List<Index> all = rows(String.format(Locale.ROOT, INDEXES, collations)).stream()
@@ -78,18 +86,12 @@ record CollatedIndexes(PostgresConnection session, String database, Progress pro
         rows(String.format(Locale.ROOT, IN_MEMORY, memoryKiB()));
         List<Index> failing = failing(all);
         failing.forEach(this::rebuild);
-        List<String> notes = new ArrayList<>(List.of("in database " + database + ", the version has changed of "
+        notes.accept("in database " + database + ", the version has changed of "
                 + shown(changed.stream().map(row -> text(row, 1))) + ": " + failing.size() + " of " + all.size()
                 + " indexes had to be rebuilt"
-                + (failing.isEmpty() ? "" : ": " + shown(failing.stream().map(Index::name)))));
-        List<Row> partitioned = rows(String.format(Locale.ROOT, PARTITIONED, collations));
-        if (!partitioned.isEmpty()) {
-            notes.add("in database " + database + ", rows may be in the wrong partition of "
-                    + shown(partitioned.stream().map(row -> text(row, 0)))
-                    + ", because these tables are split by ranges of such text");
-        }
+                + (failing.isEmpty() ? "" : ": " + shown(failing.stream().map(Index::name))));
+        new RangePartitions(session, database).correct(collations).forEach(notes);
         changed.forEach(row -> rows(text(row, 2)));
-        return notes;
     }
 
     /** The server's other memory stays free, because no client is connected. */

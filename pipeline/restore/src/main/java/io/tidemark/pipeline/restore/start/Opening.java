@@ -1,0 +1,171 @@
+package io.tidemark.pipeline.restore.start;
+
+import io.tidemark.pipeline.base.failure.HintedMessage;
+import io.tidemark.pipeline.base.failure.IntegrityFailed;
+import io.tidemark.pipeline.base.failure.PostgresFailed;
+import io.tidemark.pipeline.base.failure.SystemWords;
+import io.tidemark.pipeline.base.failure.TidemarkException;
+import io.tidemark.pipeline.base.host.ShellWord;
+import io.tidemark.pipeline.restore.files.RestoredPaths;
+import io.tidemark.pipeline.restore.opening.Corrections;
+import io.tidemark.pipeline.restore.request.Destination;
+import io.tidemark.pipeline.restore.server.Gate;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+import io.tidemark.pipeline.restore.start.ServerStart.Means;
+import io.tidemark.pipeline.restore.start.ServerStart.Outcome;
+import io.tidemark.pipeline.restore.start.ServerStart.Started;
+
+/** The step between a restore and its first client: it works off a {@link StartRecord}. After a failure the server stays closed. One use. Blocks. */
+final class Opening {
+    private final Means means;
+    private final Launch launch;
+    private final Set<Corrections.Kind> wanted;
+    private final RecoveryWatch watch;
+    private StartRecord record;
+
+    /**
+     * How this run starts the server.
+     *
+     * @param forClients null if the server is left stopped
+     * @param log gets the output of the command that starts the server
+     */
+    record Launch(@Nullable List<String> forClients, Path log) {}
+
+    /** @param wanted the corrections that this server gets if it needs them */
+    Opening(StartRecord record, Set<Corrections.Kind> wanted, Launch launch, Means means) {
+        this.record = record;
+        this.wanted = wanted;
+        this.launch = launch;
+        this.means = means;
+        // After a pause, the user may have chosen another target and resumed.
+        boolean isResumed = record.restore().action() != Destination.Action.PROMOTE
+                && Files.notExists(RestoredPaths.RECOVERY_SIGNAL.under(record.directory()));
+        this.watch = new RecoveryWatch(
+                isResumed ? record.course().toAnyEnd() : record.course(), means.clock(), means.timer());
+    }
+
+    /** Returns the state that was stored last. */
+    StartRecord record() {
+        return record;
+    }
+
+    /** Returns the server, which is open; empty if it is right and stopped. */
+    Optional<ServerProcess> run() {
+        List<String> words = launch.forClients();
+        if (words != null && record.needed().isEmpty() && !PrivateServer.runsIn(record.directory())) {
+            ServerProcess server = ServerProcess.running(words, record.directory(), launch.log());
+            follow(server);
+            if (!findsWork(server)) {
+                record.open();
+                server.reload();
+                return Optional.of(server);
+            }
+            record = record.needing(wanted).stored();
+        }
+        PrivateServer closed = PrivateServer.start(record, watch, launch.log());
+        try {
+            follow(closed.process());
+            correct(closed.process());
+            watch.shutDown(closed.process());
+        } finally {
+            closed.cleanUp();
+        }
+        record.open();
+        if (record.databases().unchecked().isEmpty()) {
+            record = record.needing(Set.of()).stored();
+        }
+        if (words == null) {
+            return Optional.empty();
+        }
+        ServerProcess server = ServerProcess.launch(words, record.directory(), launch.log());
+        watch.awaitReady(server);
+        return Optional.of(server);
+    }
+
+    private void follow(ServerProcess server) {
+        if (record.recovered() != null) {
+            watch.awaitReady(server);
+            return;
+        }
+        String byHand = "To use the server as it is, remove " + record.directory().resolve(RestoredPaths.UNFINISHED)
+                + " before you start it";
+        try {
+            Recovered recovered = means.progress()
+                    .during("replay", progress -> watch.follow(() -> server, any -> Optional.empty(), progress));
+            record = record.with(recovered).stored();
+        } catch (IntegrityFailed wrong) {
+            throw new IntegrityFailed(
+                    textOf(wrong), wrong.details(), remedyOf(wrong) + "It stays closed to clients. " + byHand);
+        } catch (PostgresFailed failure) {
+            throw new PostgresFailed(
+                    textOf(failure),
+                    remedyOf(failure) + "When the cause is gone, the same command goes on with the replay. " + byHand,
+                    null,
+                    failure.details(),
+                    failure);
+        }
+    }
+
+    /** The recovered catalogs are a second source for the forecast. Without a superuser's login, the forecast stands alone. */
+    private boolean findsWork(ServerProcess server) {
+        try {
+            return !wanted.isEmpty() && corrections(ClosedServer.withOwnRules(logins(server))).areNeeded();
+        } catch (ClosedServer.NoLogin refused) {
+            return false;
+        } catch (PostgresFailed doubt) {
+            return true;
+        }
+    }
+
+    private void correct(ServerProcess server) {
+        try {
+            Corrections corrections = corrections(ClosedServer.trusting(logins(server)));
+            var unused = means.progress().during("indexes", progress -> {
+                corrections.run(progress);
+                return corrections;
+            });
+        } catch (IOException e) {
+            throw closed(server, new PostgresFailed("its roles cannot be read: " + SystemWords.of(e), e));
+        } catch (PostgresFailed failure) {
+            throw closed(server, failure);
+        } catch (ClosedServer.NoLogin none) {
+            throw closed(server, new PostgresFailed("no superuser can log in: " + none.getMessage()));
+        }
+    }
+
+    private Corrections corrections(ClosedServer sessions) {
+        return new Corrections(
+                record.directory(), wanted, sessions, record.databases(), next -> record = record.with(next).stored());
+    }
+
+    Logins logins(ServerProcess server) {
+        return new Logins(server, means.access(), record.commands().postgres());
+    }
+
+    private PostgresFailed closed(ServerProcess server, PostgresFailed why) {
+        return new PostgresFailed(
+                "the server has reached the target, and stays closed to clients: " + textOf(why),
+                remedyOf(why)
+                        + (server.isReady()
+                                ? "A superuser gets in with: PGOPTIONS='" + Gate.PASS + "' psql -h "
+                                        + ShellWord.of(server.socketDirectory()) + " -p " + server.port() + ". "
+                                : "")
+                        + "Then run the same command again, which only finishes this step. With --open-at-once, it leaves indexes and partitions as they are",
+                why);
+    }
+
+    private static String textOf(TidemarkException failure) {
+        return HintedMessage.read(String.valueOf(failure.getMessage())).text();
+    }
+
+    private static String remedyOf(TidemarkException failure) {
+        return failure.hint().map(remedy -> remedy + ". ").orElse("");
+    }
+}
