@@ -106,7 +106,7 @@ final class OriginSettings {
                 .group(1);
         assertThat(byBackup).as("the backups whose settings are known").containsKey(label);
         Written ofBackup = byBackup.get(label);
-        Written origin = output.contains("keeps today's configuration") ? today : ofBackup;
+        Written origin = output.contains("the cluster keeps ") ? today : ofBackup;
         Written found = Written.in(data);
         // A linked postgresql.conf is not in the backup. It stays on the host, or the output says that a copy lacks it.
         Written restored = layout.linkedConfiguration() ? new Written(origin.main(), found.automatic()) : found;

@@ -1,5 +1,7 @@
 package io.tidemark.it.restore;
 
+import java.nio.file.attribute.PosixFilePermissions;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.it.cluster.Cluster;
@@ -56,10 +58,6 @@ final class DeltaRestoreTest {
                         .resolve(Cluster.text(session, "SELECT pg_relation_filepath('pg_attribute')"));
             }
             server.stopAtOnce();
-            if (cluster.isEncrypted()) {
-                // The restored pg_wal gets another key, so the old WAL is kept beside the data directory.
-                cluster.newDirectory("data.wal");
-            }
             byte[] pages = Files.readAllBytes(damaged);
             pages[8192 + 4000]++;
             Files.write(damaged, pages);
@@ -83,6 +81,29 @@ final class DeltaRestoreTest {
                 IntegrityCheck.check(session);
                 Cluster.archiveEverything(session);
             }
+        }
+    }
+
+    /** Only root may write beside the data directory, as in a pod. */
+    @Test
+    void lastWal_isKeptInTheDataDirectory_andServesTheNextRestore() throws Exception {
+        Ledger ledger = new Ledger(SEED);
+        try (Cluster cluster = System.getProperty("tidemark.pg_tde") == null ? Cluster.of(environment) : Cluster.encrypted(environment)) {
+            cluster.initRepositories();
+            PostgresServer server = cluster.newServerWith(ledger);
+            try (Connection session = server.connect()) {
+                cluster.backup(server);
+                Cluster.execute(session, "SELECT pg_create_restore_point('early')");
+                Cluster.archiveEverything(session);
+                ledger.write(session, 30);
+            }
+            server.stopAtOnce();
+            Files.setPosixFilePermissions(cluster.directory(), PosixFilePermissions.fromString("r-xr-xr-x"));
+            String said = cluster.run("restore", "--to=" + server.dataDirectory(), "--delta", "--same-cluster", "--name=early").said();
+            Files.setPosixFilePermissions(cluster.directory(), PosixFilePermissions.fromString("rwxr-xr-x"));
+            assertThat(said).contains("data/pg_wal/old-");
+
+            assertThat(cluster.recovered(cluster.restore("data", AGAIN))).isEqualTo(ledger.last().state());
         }
     }
 }

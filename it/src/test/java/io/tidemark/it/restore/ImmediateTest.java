@@ -1,5 +1,11 @@
 package io.tidemark.it.restore;
 
+import java.util.ArrayList;
+import java.util.List;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.it.cluster.Cluster;
@@ -54,6 +60,28 @@ final class ImmediateTest {
             ledger.write(session, 5);
             Cluster.archiveEverything(session);
         }
+
+        assertThat(cluster.recovered(copy)).isEqualTo(atBackup.state());
+    }
+
+    @Test
+    void segmentThatGoesMissingSoonAfterTheTarget_isNotAskedFor() throws Exception {
+        cluster.initRepositories();
+        PostgresServer origin = cluster.newServerWith(ledger);
+        Ledger.Commit atBackup;
+        List<Path> segments = new ArrayList<>();
+        try (Connection session = origin.connect()) {
+            atBackup = ledger.write(session, 5);
+            cluster.backup(origin);
+            while (segments.size() < 5) {
+                ledger.write(session, 1);
+                Cluster.archiveEverything(session);
+                segments.add(cluster.lastSegment("local"));
+            }
+        }
+        PostgresServer copy = cluster.restore("copy", "--immediate");
+
+        Files.delete(segments.get(3));
 
         assertThat(cluster.recovered(copy)).isEqualTo(atBackup.state());
     }

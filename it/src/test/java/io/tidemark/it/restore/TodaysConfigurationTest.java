@@ -1,5 +1,8 @@
 package io.tidemark.it.restore;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import static io.tidemark.it.cluster.Cluster.execute;
 import static io.tidemark.it.cluster.Cluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -117,6 +120,31 @@ final class TodaysConfigurationTest {
         requireTodays(started("--delta", "--same-cluster"));
 
         assertThat(data.resolve("server.log")).content().contains("the accident");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--in-place", "--same-cluster"})
+    void lostDirectory_getsThoseOfTheNewestBackup_whateverTheTargetIs(String way) throws Exception {
+        server.start();
+        try (Connection session = server.connect()) {
+            execute(session, "SELECT pg_create_restore_point('early')");
+            execute(session, "ALTER SYSTEM SET statement_timeout = '77s'");
+            cluster.backup(server);
+        }
+        server.stop();
+        // An earlier restore has left this, with older files than the newest backup has.
+        Path renamed = Files.move(data, data.resolveSibling("data.old-20200101T000000Z"));
+        Files.writeString(renamed.resolve("pg_hba.conf"), "host all all all trust\n");
+
+        Programs.Outcome restore = started(way, "--name=early");
+
+        assertThat(restore.said().replaceAll("\\s+", " "))
+                .containsPattern("the configuration is the newest one, from backup \\S+ of 20")
+                .contains("pg_hba.conf, statement_timeout, temp_buffers, work_mem")
+                .doesNotContain("today's");
+        // TLS is off, so the certificate is no part of the configuration.
+        write("server.crt", "renewed");
+        requireTodays(restore);
     }
 
     @Test

@@ -42,7 +42,7 @@ final class OldClusterOptions {
     @Option(
             names = "--config-of-backup",
             description =
-                    "With --in-place or --delta: take the backup's configuration files and certificates, instead of keeping the cluster's.")
+                    "Take the configuration files and certificates of the restored backup, instead of the cluster's or the newest backup's.")
     boolean configOfBackup;
 
     OldCluster said(Path workingDirectory, Destination.Onto onto, List<String> databases) {
@@ -53,9 +53,6 @@ final class OldClusterOptions {
         if (assumeStopped) {
             consents.add(OldCluster.Consent.ASSUME_STOPPED);
         }
-        if (configOfBackup) {
-            consents.add(OldCluster.Consent.CONFIG_OF_BACKUP);
-        }
         if (withoutOldWal && walFrom != null) {
             throw new UsageError(
                     "--wal-from replays the old cluster's WAL, and --without-old-wal leaves it out",
@@ -63,6 +60,9 @@ final class OldClusterOptions {
         }
         if (!consents.isEmpty() && onto == Destination.Onto.NOTHING) {
             throw new UsageError(consents.iterator().next() + " has no meaning without --in-place or --delta");
+        }
+        if (configOfBackup) {
+            consents.add(OldCluster.Consent.CONFIG_OF_BACKUP);
         }
         if (emptyOtherDatabases) {
             if (databases.isEmpty()) {

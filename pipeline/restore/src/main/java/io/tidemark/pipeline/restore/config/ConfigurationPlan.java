@@ -57,7 +57,9 @@ public record ConfigurationPlan(
             return this;
         }
         List<String> all = new ArrayList<>(kept.settings() == null ? notes : List.of());
-        all.add("the cluster keeps today's configuration files; " + OldCluster.Consent.CONFIG_OF_BACKUP
+        all.add("the cluster keeps "
+                + (kept.renamed() == null ? "today's configuration files" : "the configuration files of '" + kept.renamed() + "', which are newer than all backups")
+                + "; " + OldCluster.Consent.CONFIG_OF_BACKUP
                 + " takes those of the backup");
         return new ConfigurationPlan(
                 base,
@@ -68,6 +70,31 @@ public record ConfigurationPlan(
                 all,
                 debian,
                 kept);
+    }
+
+    /**
+     * Returns the same plan with the files of a later backup.
+     *
+     * @param inData replace those of the restored backup, unless this plan has adapted them
+     */
+    public ConfigurationPlan over(SortedMap<Path, Member> inData, String autoConf) {
+        SortedMap<Path, Member> all = new TreeMap<>(inData);
+        files.forEach((path, file) -> all.merge(
+                path, file, (later, adapted) -> new Member(path, file.role(), file.mode(), adapted.text(), later.isInBackup())));
+        return new ConfigurationPlan(
+                base,
+                all,
+                directories,
+                settings,
+                settingsFile,
+                notes,
+                debian,
+                new PresentConfiguration(Set.of(), settings, autoConf, /* hasMoved= */ false, null));
+    }
+
+    public ConfigurationPlan noting(List<String> more) {
+        return new ConfigurationPlan(
+                base, files, directories, settings, settingsFile, Stream.concat(notes.stream(), more.stream()).toList(), debian, present);
     }
 
     /** Whether the restored directory gets a {@code postgresql.auto.conf} from the backup or from the old cluster. */
@@ -90,10 +117,12 @@ public record ConfigurationPlan(
     }
 
     /** Returns how many entries a directory of the backup gets from this plan alone. */
-    public int entriesIn(Path directory) {
+    public int entriesIn(Path directory, Predicate<Path> isDirectoryOfBackup) {
         return (int) files.values().stream()
-                .filter(file ->
-                        !file.isInBackup() && directory.equals(file.path().getParent()))
+                .filter(file -> !file.isInBackup() && file.path().startsWith(directory))
+                .map(file -> directory.resolve(directory.relativize(file.path()).getName(0)))
+                .filter(isDirectoryOfBackup.negate())
+                .distinct()
                 .count();
     }
 

@@ -79,7 +79,8 @@ final class ConfigurationWalk {
                 names.contains(RestoredPaths.AUTO_CONF)
                         ? new RoleSettings(destination, today, origin).fit(WholeFile.SETTINGS.text(autoConf), was)
                         : null,
-                hasMoved);
+                hasMoved,
+                cluster.equals(root) ? null : cluster);
     }
 
     private Path now(Path path) {

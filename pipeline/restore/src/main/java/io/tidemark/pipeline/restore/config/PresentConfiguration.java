@@ -28,18 +28,21 @@ import org.jspecify.annotations.Nullable;
  * @param settings the text of {@code postgresql.conf} with all that it includes; null unless that file is kept
  * @param autoConf the text with which {@code postgresql.auto.conf} begins; null unless that file is kept
  * @param hasMoved whether {@code postgresql.conf} has left the data directory since the backup
+ * @param renamed the cluster that has the files, if an earlier restore has renamed it; otherwise null
  */
 public record PresentConfiguration(
         Set<FilePath> names,
         @Nullable String settings,
         @Nullable String autoConf,
-        boolean hasMoved) {
+        boolean hasMoved,
+        @Nullable Path renamed) {
     public static final PresentConfiguration NONE =
-            new PresentConfiguration(Set.of(), null, null, /* hasMoved= */ false);
+            new PresentConfiguration(Set.of(), null, null, /* hasMoved= */ false, null);
 
     /**
      * Looks at the old cluster. Staging keeps nothing, because a refresh gives it the settings of its origin. Blocks.
      *
+     * @param backup the newest one
      * @param origin as for {@link RoleSettings}. The first text is the {@code postgresql.conf} in the backup's data directory, or empty
      */
     public static PresentConfiguration of(Destination destination, Path root, Header backup, List<String> origin) {

@@ -35,7 +35,7 @@ import java.util.regex.Pattern;
  * cluster's links are changed to lead to it. If this is interrupted at any moment, the next run continues it. Blocks.
  */
 public final class RenamedCluster {
-    private static final String OLD = "old-";
+    public static final String OLD = "old-";
     private static final DateTimeFormatter STAMP =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
     private static final Pattern MOVED = Pattern.compile(OLD + "[0-9]{8}T[0-9]{6}Z");

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.restore.plan;
 
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
+
 import static io.tidemark.pipeline.base.control.Await.await;
 import static io.tidemark.pipeline.base.control.Await.awaitOptional;
 import static io.tidemark.pipeline.base.control.Await.sequential;
@@ -49,12 +51,17 @@ final class SmallFiles {
         this.draft = draft;
         this.survey = survey;
         this.cpu = cpu;
+        this.text = textOf(draft, survey, cpu);
+    }
+
+    /** Returns a reader for the small files of any backup of the draft's system. */
+    static StoredText textOf(Draft draft, ManifestSurvey backup, Scheduler cpu) {
         StoredChunks chunks = new StoredChunks(
                 new PackReader(draft.source().objects(), new ReadingTurns(AT_ONCE)),
                 draft.backup().cluster().systemIdentifier(),
-                survey.packs(),
+                backup.packs(),
                 cpu);
-        this.text = new StoredText(chunks, draft.backup().cluster().blockSize());
+        return new StoredText(chunks, draft.backup().cluster().blockSize());
     }
 
     /** Reads for a finished plan. */
@@ -107,17 +114,24 @@ final class SmallFiles {
                         // The restore then reads all files from another repository, or fails itself.
                         .onErrorComplete(why -> !destination.config().isWanted() && Unreadable.isFromRepository(why)))
                 .orElse(null);
+        NewestConfiguration newest = new NewestConfiguration(draft, survey, cpu);
+        Header last = newest.later().stream().findFirst().orElse(draft.backup());
         if (read == null) {
-            present = PresentConfiguration.of(destination, root, draft.backup(), List.of(""));
+            present = PresentConfiguration.of(destination, root, last, List.of(""));
             return ConfigurationPlan.none(root).keeping(present);
         }
-        ConfigurationPlan plan = new ConfigurationPlanner(destination, root, survey)
+        ofOrigin = read.getT1().map(ConfigurationPlanner::ofOrigin).orElse("");
+        present = PresentConfiguration.of(destination, root, last, List.of(read.getT2().orElse(""), ofOrigin, read.getT3()));
+        List<String> notes = new ArrayList<>();
+        ConfigurationPlan plan = present.names().isEmpty() ? newest.plan(destination, root, notes).orElse(null) : null;
+        if (plan != null) {
+            present = plan.present();
+            return plan.noting(notes);
+        }
+        plan = new ConfigurationPlanner(destination, root, survey)
                 .plan(read.getT1().orElse(null), read.getT2().orElse(null), read.getT3());
         settings = plan.settings();
-        ofOrigin = read.getT1().map(ConfigurationPlanner::ofOrigin).orElse("");
-        present = PresentConfiguration.of(
-                destination, root, draft.backup(), List.of(read.getT2().orElse(""), ofOrigin, read.getT3()));
-        return plan.keeping(present);
+        return plan.keeping(present).noting(notes);
     }
 
     /** Returns the texts that the origin has read, in the same order. They may lie outside of its data directory. Call it after {@link #planConfiguration}. Blocks. */

@@ -165,7 +165,9 @@ final class WayToTarget {
      */
     private boolean mayFailBehindTarget() {
         WalSegmentSize size = draft.segmentSize();
-        return !draft.wal().gaps().isEmpty()
+        // Reading ahead gains little for the WAL of the backup itself.
+        return request.goal().target().kind() == RecoveryTarget.Kind.IMMEDIATE
+                || !draft.wal().gaps().isEmpty()
                 || draft.hasDamagedWal()
                 || contents.tde().isEncryptedLater()
                 || draft.asFound().segments().stream()

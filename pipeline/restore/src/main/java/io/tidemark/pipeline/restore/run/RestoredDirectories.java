@@ -140,7 +140,7 @@ final class RestoredDirectories {
                     entry.getKey(),
                     plan.survey().entriesIn(entry.getKey())
                             + made
-                            + plan.config().entriesIn(directory));
+                            + plan.config().entriesIn(directory, below -> plan.survey().directories().containsKey(entry.getKey().child(FilePath.nameOf(below)))));
             at(spot.base()).finishDirectory(directory, entry.getValue().mode());
         }
         for (LinkedDirectory place : plan.places().outside()) {

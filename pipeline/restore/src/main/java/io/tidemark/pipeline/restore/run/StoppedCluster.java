@@ -89,7 +89,7 @@ final class StoppedCluster {
     }
 
     private String save(List<Path> removed, List<Path> overwritten, Moves moves) {
-        Path all = WalSource.keptBeside(plan.places().root());
+        Path all = WalSource.keptIn(plan.places().root(), plan.places().wal());
         Path beside = unusedIn(all);
         String names = UnarchivedWal.describe(Stream.concat(removed.stream(), overwritten.stream())
                 .map(Path::getFileName)
@@ -123,11 +123,13 @@ final class StoppedCluster {
 
     /** Each run has a directory of its own, because the WAL of each may have other keys. */
     private Path unusedIn(Path all) {
+        // A restore leaves alone what has this prefix.
+        String prefix = all.equals(plan.places().wal()) ? RenamedCluster.OLD : "";
         Instant time = clock.instant();
-        while (Files.exists(all.resolve(RenamedCluster.stamp(time)))) {
+        while (Files.exists(all.resolve(prefix + RenamedCluster.stamp(time)))) {
             time = time.plusSeconds(1);
         }
-        return all.resolve(RenamedCluster.stamp(time));
+        return all.resolve(prefix + RenamedCluster.stamp(time));
     }
 
     /** Copies {@code pg_tde/}, before the WAL that cannot be read without it. */

@@ -123,8 +123,16 @@ public record WalSource(Path directory, @Nullable Path cluster, Age age) {
         }
     }
 
-    /** Returns the directory in which {@code --delta} keeps the WAL of the clusters that it has written over. */
-    public static Path keptBeside(Path root) {
+    /**
+     * Returns the directory in which {@code --delta} keeps the WAL of the clusters that it has written over. In a pod, only root may write beside the data
+     * directory. Then that is {@code pg_wal}, whose subdirectories no backup takes.
+     */
+    public static Path keptIn(Path root, Path restoredWal) {
+        Path beside = keptBeside(root);
+        return Files.isWritable(Files.exists(beside) ? beside : root.resolveSibling(".")) ? beside : restoredWal;
+    }
+
+    private static Path keptBeside(Path root) {
         return root.resolveSibling(root.getFileName() + ".wal");
     }
 
