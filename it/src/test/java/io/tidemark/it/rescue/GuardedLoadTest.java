@@ -1,9 +1,9 @@
 package io.tidemark.it.rescue;
 
-import io.tidemark.it.cluster.PgTde;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.it.cluster.Cluster;
+import io.tidemark.it.cluster.PgTde;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.pipeline.demo.scratch.Programs;
 import java.io.IOException;

@@ -1,7 +1,5 @@
 package io.tidemark.it.restore;
 
-import java.nio.file.attribute.PosixFilePermissions;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.it.cluster.Cluster;
@@ -13,6 +11,7 @@ import io.tidemark.pipeline.demo.scratch.PostgresServer;
 import io.tidemark.pipeline.demo.scratch.Programs;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.Map;
@@ -88,7 +87,9 @@ final class DeltaRestoreTest {
     @Test
     void lastWal_isKeptInTheDataDirectory_andServesTheNextRestore() throws Exception {
         Ledger ledger = new Ledger(SEED);
-        try (Cluster cluster = System.getProperty("tidemark.pg_tde") == null ? Cluster.of(environment) : Cluster.encrypted(environment)) {
+        try (Cluster cluster = System.getProperty("tidemark.pg_tde") == null
+                ? Cluster.of(environment)
+                : Cluster.encrypted(environment)) {
             cluster.initRepositories();
             PostgresServer server = cluster.newServerWith(ledger);
             try (Connection session = server.connect()) {
@@ -99,11 +100,14 @@ final class DeltaRestoreTest {
             }
             server.stopAtOnce();
             Files.setPosixFilePermissions(cluster.directory(), PosixFilePermissions.fromString("r-xr-xr-x"));
-            String said = cluster.run("restore", "--to=" + server.dataDirectory(), "--delta", "--same-cluster", "--name=early").said();
+            String said = cluster.run(
+                            "restore", "--to=" + server.dataDirectory(), "--delta", "--same-cluster", "--name=early")
+                    .said();
             Files.setPosixFilePermissions(cluster.directory(), PosixFilePermissions.fromString("rwxr-xr-x"));
             assertThat(said).contains("data/pg_wal/old-");
 
-            assertThat(cluster.recovered(cluster.restore("data", AGAIN))).isEqualTo(ledger.last().state());
+            assertThat(cluster.recovered(cluster.restore("data", AGAIN)))
+                    .isEqualTo(ledger.last().state());
         }
     }
 }

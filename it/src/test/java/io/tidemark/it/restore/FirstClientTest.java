@@ -1,30 +1,30 @@
 package io.tidemark.it.restore;
 
-import java.io.IOException;
-import java.nio.file.StandardOpenOption;
+import static io.tidemark.it.cluster.Cluster.execute;
+import static io.tidemark.it.cluster.Cluster.text;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.it.child.Signals;
+import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.pipeline.demo.scratch.PostgresServer;
 import io.tidemark.pipeline.demo.scratch.Programs;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import io.tidemark.it.child.Signals;
-
-import static io.tidemark.it.cluster.Cluster.execute;
-import static io.tidemark.it.cluster.Cluster.text;
-import io.tidemark.it.cluster.Cluster;
-import java.sql.Connection;
 
 /** A restored server is closed or right after each failure, and the same command finishes it. */
 @ExtendWith(TestEnvironment.Provided.class)
@@ -49,7 +49,8 @@ final class FirstClientTest {
     }
 
     private String[] started(String... more) {
-        return hazards.restore(copy, Stream.concat(Stream.of("--start"), Stream.of(more)).toArray(String[]::new));
+        return hazards.restore(
+                copy, Stream.concat(Stream.of("--start"), Stream.of(more)).toArray(String[]::new));
     }
 
     private void inOrigin(String... statements) throws SQLException {
@@ -91,7 +92,9 @@ final class FirstClientTest {
         assertThat(cluster.run("restore", started()).said()).contains("only finished the restore", "words_pkey");
         Hazards.requireRightOrder(copy);
         try (Connection session = copy.connect()) {
-            assertThat(text(session, "SELECT current_setting('hot_standby') || current_setting('max_worker_processes')"))
+            assertThat(text(
+                            session,
+                            "SELECT current_setting('hot_standby') || current_setting('max_worker_processes')"))
                     .isEqualTo("on8");
         }
     }
@@ -110,7 +113,9 @@ final class FirstClientTest {
                 .contains("in database alpine", "(none, here ", "1 of 1 indexes had to be rebuilt");
 
         try (Connection session = copy.connect()) {
-            assertThat(text(session, "SELECT datallowconn OR datcollversion IS NULL FROM pg_database WHERE datname = 'alpine'"))
+            assertThat(text(
+                            session,
+                            "SELECT datallowconn OR datcollversion IS NULL FROM pg_database WHERE datname = 'alpine'"))
                     .isEqualTo("f");
         }
     }
@@ -130,6 +135,11 @@ final class FirstClientTest {
         try (Connection session = copy.connect()) {
             execute(session, "UPDATE pg_database SET datctype = 'C' WHERE datname = 'abroad'");
         }
+        assertThat(cluster.product()
+                        .run("info", "--set=cluster.prod.data-directory=" + copy.dataDirectory())
+                        .said()
+                        .replaceAll("\\s+", " "))
+                .contains("these databases allow no connections: abroad", "tidemark restore ");
         assertThatThrownBy(() -> copy.connect("abroad")).hasMessageContaining("not currently accepting connections");
 
         cluster.run("restore", started());
@@ -170,7 +180,10 @@ final class FirstClientTest {
 
     @Test
     void serverThatHasMissedItsTarget_staysClosed_andEachRunSaysSo() throws Exception {
-        Files.writeString(failFirstStart(), "recovery_target = 'immediate'\nrecovery_target_action = promote\n", StandardOpenOption.APPEND);
+        Files.writeString(
+                failFirstStart(),
+                "recovery_target = 'immediate'\nrecovery_target_action = promote\n",
+                StandardOpenOption.APPEND);
 
         assertThat(cluster.fails(4, "restore", started())).contains("do not use this data");
 
@@ -181,7 +194,9 @@ final class FirstClientTest {
 
     @Test
     void restoreWithNothingToCorrect_runsNoServer_unlessTheWalMayAddAConnection() throws Exception {
-        inOrigin("CREATE TABLE early (id integer PRIMARY KEY, word text UNIQUE COLLATE \"en-x-icu\")", "VACUUM FULL pg_collation, pg_foreign_data_wrapper");
+        inOrigin(
+                "CREATE TABLE early (id integer PRIMARY KEY, word text UNIQUE COLLATE \"en-x-icu\")",
+                "VACUUM FULL pg_collation, pg_foreign_data_wrapper");
         cluster.backup(origin);
         inOrigin("CREATE TABLE late (id integer PRIMARY KEY)");
         archive();
@@ -206,25 +221,74 @@ final class FirstClientTest {
     void subscriberInPlace_losesNoUpdate_toAnIndexInAnotherOrder(TestEnvironment environment) throws Exception {
         try (Hazards publisher = new Hazards(Cluster.of(environment));
                 Connection source = publisher.origin.connect()) {
-            execute(source, "CREATE TABLE words (word text PRIMARY KEY, seen integer DEFAULT 0); INSERT INTO words "
-                    + Hazards.WORDS + "; CREATE PUBLICATION changes FOR TABLE words");
-            hazards.sortInAnotherOrder("CREATE SUBSCRIPTION words CONNECTION " + publisher.address() + " PUBLICATION changes WITH (copy_data = false)");
+            execute(
+                    source,
+                    "CREATE TABLE words (word text PRIMARY KEY, seen integer DEFAULT 0); INSERT INTO words "
+                            + Hazards.WORDS + "; CREATE PUBLICATION changes FOR TABLE words");
+            hazards.sortInAnotherOrder("CREATE SUBSCRIPTION words CONNECTION " + publisher.address()
+                    + " PUBLICATION changes WITH (copy_data = false)");
             cluster.backup(origin);
             origin.stop();
             execute(source, "UPDATE words SET seen = 1");
 
-            assertThat(cluster.run("restore", hazards.restore(origin, "--in-place")).said()).contains("words_pkey");
+            assertThat(cluster.run("restore", hazards.restore(origin, "--in-place"))
+                            .said())
+                    .contains("words_pkey");
             origin.start();
 
             Cluster.await(
                     source,
-                    "SELECT confirmed_flush_lsn >= '" + text(source, "SELECT pg_current_wal_lsn()") + "' FROM pg_replication_slots",
+                    "SELECT confirmed_flush_lsn >= '" + text(source, "SELECT pg_current_wal_lsn()")
+                            + "' FROM pg_replication_slots",
                     "the subscriber");
             try (Connection session = origin.connect()) {
                 assertThat(text(session, "SELECT sum(seen) FROM words")).isEqualTo("20000");
             }
             origin.stop();
         }
+    }
+
+    /** Each run gets one step further before the restore and the server are killed, as by a power cut. Then something starts the server. */
+    @Test
+    void afterAKillAtEachStep_theServerIsClosedOrRight_andTheSameCommandFinishes() throws Exception {
+        hazards.connect();
+        hazards.sortInAnotherOrder();
+        cluster.backup(origin);
+        Path data = copy.dataDirectory();
+        Path record = data.resolve("pgsql_tmp.tidemark/pgsql_tmp.json");
+        List<BooleanSupplier> steps = List.of(
+                () -> Files.exists(data.resolve("postmaster.pid")),
+                () -> Files.notExists(data.resolve("recovery.signal")),
+                () -> Files.exists(data.resolve("tidemark.connect.sql")),
+                () -> Files.notExists(record.resolveSibling("pgsql_tmp.conf")));
+
+        for (BooleanSupplier step : steps) {
+            Programs.Running restore = cluster.start("restore", started());
+            while (!step.getAsBoolean() && !restore.endsWithin(Duration.ofMillis(2))) {
+                Thread.onSpinWait();
+            }
+            restore.killNow();
+            restore.outcome(Duration.ofMinutes(1));
+            if (copy.isRunning()) {
+                Cluster.kill(copy);
+            }
+            if (Files.exists(data.resolve("recovery.signal"))) {
+                continue;
+            }
+            copy.start();
+            assertThatThrownBy(() -> {
+                        try (Connection session = copy.connect()) {
+                            execute(session, "UPDATE orders SET total = 0");
+                        }
+                    })
+                    .hasMessageFindingMatch(CLOSED + "|disconnected-by-tidemark");
+            copy.stop();
+        }
+
+        assertThat(cluster.run("restore", started()).said()).contains("words_pkey", "server archive in postgres");
+        Hazards.requireRightOrder(copy);
+        assertThat(hazards.ofOrigin()).isEqualTo("10 1");
+        assertThat(record).doesNotExist();
     }
 
     @Test

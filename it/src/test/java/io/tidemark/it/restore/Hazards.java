@@ -1,11 +1,18 @@
 package io.tidemark.it.restore;
 
+import static io.tidemark.it.cluster.Cluster.execute;
+import static io.tidemark.it.cluster.Cluster.text;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.PgTde;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.pipeline.demo.scratch.PostgresServer;
 import io.tidemark.pipeline.demo.scratch.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,13 +22,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
-import static io.tidemark.it.cluster.Cluster.execute;
-import static io.tidemark.it.cluster.Cluster.text;
-import io.tidemark.it.cluster.Cluster;
-import java.sql.Connection;
 
 /** An origin with objects that do harm in a restored server until it is corrected. With {@code -Dtidemark.pg_tde} it is encrypted. */
 final class Hazards implements AutoCloseable {
@@ -97,7 +97,8 @@ final class Hazards implements AutoCloseable {
     void sortInAnotherOrder(String... statements) throws SQLException {
         try (Connection session = origin.connect()) {
             assumeTrue(
-                    text(session, "SELECT count(*) > 1 FROM pg_collation WHERE collprovider = 'i'").equals("t"),
+                    text(session, "SELECT count(*) > 1 FROM pg_collation WHERE collprovider = 'i'")
+                            .equals("t"),
                     "needs: a PostgreSQL with ICU");
             execute(session, PgTde.UNENFORCED + """
                 CREATE COLLATION aged (provider = icu, locale = 'en-u-kn-true');
@@ -110,20 +111,30 @@ final class Hazards implements AutoCloseable {
             for (String statement : statements) {
                 execute(session, statement);
             }
-            execute(session, "UPDATE pg_collation SET collversion = '1.2', "
-                    + (cluster.major() < 17 ? "colliculocale" : "colllocale") + " = 'en' WHERE collname = 'aged'");
+            execute(
+                    session,
+                    "UPDATE pg_collation SET collversion = '1.2', "
+                            + (cluster.major() < 17 ? "colliculocale" : "colllocale")
+                            + " = 'en' WHERE collname = 'aged'");
         }
     }
 
     static void requireRightOrder(PostgresServer server) throws SQLException {
         try (Connection session = server.connect()) {
             execute(session, "SET enable_seqscan = off; SET enable_hashjoin = off; SET enable_mergejoin = off");
-            assertThat(text(session, "SELECT count(*) FROM (" + WORDS + ") all_ (one) WHERE EXISTS (SELECT FROM words WHERE word = one)"))
+            assertThat(text(
+                            session,
+                            "SELECT count(*) FROM (" + WORDS
+                                    + ") all_ (one) WHERE EXISTS (SELECT FROM words WHERE word = one)"))
                     .isEqualTo("20000");
             assertThat(text(session, "SELECT count(*) FROM words")).isEqualTo("20000");
-            assertThat(text(session, "SELECT (SELECT count(*) FROM shelves WHERE word < 'c5000') + (SELECT count(*) FROM shelves WHERE word >= 'c5000')"))
+            assertThat(
+                            text(
+                                    session,
+                                    "SELECT (SELECT count(*) FROM shelves WHERE word < 'c5000') + (SELECT count(*) FROM shelves WHERE word >= 'c5000')"))
                     .isEqualTo("20000");
-            assertThat(text(session, "SELECT collversion FROM pg_collation WHERE collname = 'aged'")).isNotEqualTo("1.2");
+            assertThat(text(session, "SELECT collversion FROM pg_collation WHERE collname = 'aged'"))
+                    .isNotEqualTo("1.2");
         }
     }
 
@@ -147,15 +158,19 @@ final class Hazards implements AutoCloseable {
                 CREATE FOREIGN TABLE far PARTITION OF orders DEFAULT SERVER archive OPTIONS (table_name 'old_orders');
                 CREATE PUBLICATION changes""".formatted(origin.port(), password()));
             execute(session, "SELECT pg_create_logical_replication_slot('to_shop', 'pgoutput')");
-            execute(session, "CREATE SUBSCRIPTION to_shop CONNECTION " + address() + " PUBLICATION changes WITH (connect = false"
-                    + (cluster.major() < 19 ? ")" : ", retain_dead_tuples = true)"));
+            execute(
+                    session,
+                    "CREATE SUBSCRIPTION to_shop CONNECTION " + address() + " PUBLICATION changes WITH (connect = false"
+                            + (cluster.major() < 19 ? ")" : ", retain_dead_tuples = true)"));
         }
     }
 
     /** Returns the total of the old order, and the number of slots. */
     String ofOrigin() throws SQLException {
         try (Connection session = origin.connect()) {
-            return text(session, "SELECT total || ' ' || (SELECT count(*) FROM pg_replication_slots WHERE slot_name = 'to_shop') FROM old_orders");
+            return text(
+                    session,
+                    "SELECT total || ' ' || (SELECT count(*) FROM pg_replication_slots WHERE slot_name = 'to_shop') FROM old_orders");
         }
     }
 

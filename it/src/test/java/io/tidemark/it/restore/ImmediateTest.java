@@ -1,11 +1,5 @@
 package io.tidemark.it.restore;
 
-import java.util.ArrayList;
-import java.util.List;
-
-import java.nio.file.Files;
-import java.nio.file.Path;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.it.cluster.Cluster;
@@ -13,7 +7,11 @@ import io.tidemark.it.cluster.Ledger;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.cluster.WalReceiver;
 import io.tidemark.pipeline.demo.scratch.PostgresServer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -64,8 +62,10 @@ final class ImmediateTest {
         assertThat(cluster.recovered(copy)).isEqualTo(atBackup.state());
     }
 
-    @Test
-    void segmentThatGoesMissingSoonAfterTheTarget_isNotAskedFor() throws Exception {
+    /** PostgreSQL reads far ahead in WAL that changes no pages. */
+    @ParameterizedTest(name = "missing at the plan: {0}")
+    @ValueSource(booleans = {false, true})
+    void segmentThatIsMissingSoonAfterTheTarget_isNotAskedFor(boolean isKnown) throws Exception {
         cluster.initRepositories();
         PostgresServer origin = cluster.newServerWith(ledger);
         Ledger.Commit atBackup;
@@ -74,14 +74,17 @@ final class ImmediateTest {
             atBackup = ledger.write(session, 5);
             cluster.backup(origin);
             while (segments.size() < 5) {
-                ledger.write(session, 1);
+                Cluster.execute(session, "SELECT pg_logical_emit_message(true, 'test', 'no page')");
                 Cluster.archiveEverything(session);
                 segments.add(cluster.lastSegment("local"));
             }
         }
+        if (isKnown) {
+            Files.delete(segments.get(3));
+        }
         PostgresServer copy = cluster.restore("copy", "--immediate");
 
-        Files.delete(segments.get(3));
+        Files.deleteIfExists(segments.get(3));
 
         assertThat(cluster.recovered(copy)).isEqualTo(atBackup.state());
     }

@@ -1,9 +1,16 @@
 package io.tidemark.it.restore;
 
+import static io.tidemark.it.cluster.Cluster.execute;
+import static io.tidemark.it.cluster.Cluster.text;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.pipeline.base.host.ShellLine;
 import io.tidemark.pipeline.demo.scratch.PostgresServer;
 import java.io.IOException;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Locale;
@@ -17,13 +24,6 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
-import static io.tidemark.it.cluster.Cluster.execute;
-import static io.tidemark.it.cluster.Cluster.text;
-import io.tidemark.it.cluster.Cluster;
-import java.sql.Connection;
 
 /** However a copy is started, a superuser who writes all the time reaches neither production nor an index in the wrong order. */
 @ExtendWith(TestEnvironment.Provided.class)
@@ -85,18 +85,23 @@ final class WaysToStartTest {
             String said = Hazards.besideWriter(copy, writes, () -> start(way, copy));
 
             assertThat(said.replaceAll("\\s+", " "))
-                    .contains("1 of 2 indexes had to be rebuilt: public.words_pkey", "rows of public.shelves had to move")
+                    .contains(
+                            "1 of 2 indexes had to be rebuilt: public.words_pkey", "rows of public.shelves had to move")
                     .contains("server archive in postgres", "tidemark.connect.sql");
             Hazards.requireRightOrder(copy);
             try (Connection session = copy.connect()) {
-                for (String write : List.of(WRITES.get(0), direct, "SELECT dblink_exec('archive', 'DELETE FROM old_orders')")) {
+                for (String write :
+                        List.of(WRITES.get(0), direct, "SELECT dblink_exec('archive', 'DELETE FROM old_orders')")) {
                     assertThatThrownBy(() -> execute(session, write)).hasMessageContaining("disconnected-by-tidemark");
                 }
                 execute(session, "TABLE information_schema.tables; BEGIN; DROP SUBSCRIPTION to_shop; ROLLBACK");
             }
             assertThat(hazards.ofOrigin()).isEqualTo("10 1");
 
-            hazards.psql(cluster.connection(copy), "-f", copy.dataDirectory().resolve("tidemark.connect.sql").toString());
+            hazards.psql(
+                    cluster.connection(copy),
+                    "-f",
+                    copy.dataDirectory().resolve("tidemark.connect.sql").toString());
             try (Connection session = copy.connect()) {
                 execute(session, "UPDATE orders SET total = total + 9");
                 assertThat(text(session, "SELECT subslotname FROM pg_subscription WHERE subconninfo ~ '^host=127'"))
@@ -126,7 +131,12 @@ final class WaysToStartTest {
                 Matcher printed = Pattern.compile("promote it: (tidemark .*)").matcher(paused);
                 assertThat(printed.find()).as(paused).isTrue();
                 List<String> words = ShellLine.parse(printed.group(1)).words();
-                yield cluster.run("restore", words.stream().dropWhile(word -> !word.equals("--start")).toArray(String[]::new)).said();
+                yield cluster.run(
+                                "restore",
+                                words.stream()
+                                        .dropWhile(word -> !word.equals("--start"))
+                                        .toArray(String[]::new))
+                        .said();
             }
             case PAUSE_AND_RESUME_BY_HAND -> {
                 assertThat(restore(copy, "--name=here", "--action=pause")).contains("--action promote");
@@ -153,7 +163,10 @@ final class WaysToStartTest {
             newest.cluster.backup(newest.origin);
             PostgresServer copy = newest.newCopy("copy");
 
-            assertThat(newest.cluster.run("restore", newest.restore(copy, "--start")).said()).contains("subscription to_shop");
+            assertThat(newest.cluster
+                            .run("restore", newest.restore(copy, "--start"))
+                            .said())
+                    .contains("subscription to_shop");
 
             try (Connection session = copy.connect()) {
                 execute(session, "DROP SUBSCRIPTION to_shop");

@@ -15,6 +15,7 @@ import io.tidemark.pipeline.daemon.metrics.Standing;
 import io.tidemark.pipeline.daemon.notify.Inbox;
 import io.tidemark.pipeline.demo.scratch.ScratchDirectory;
 import io.tidemark.pipeline.postgres.PromotionFiles;
+import io.tidemark.pipeline.postgres.UnfinishedRestore;
 import io.tidemark.pipeline.postgres.pgwal.ArchiverProcess;
 import io.tidemark.pipeline.repository.catalog.Repository;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
@@ -118,6 +119,11 @@ final class FindingsTest {
                 Path filling = Files.createDirectory(cluster.data.resolve(FillingDirectory.NAME));
                 Files.move(cluster.data.resolve("base"), filling.resolve("base"));
                 Files.createSymbolicLink(cluster.data.resolve("base"), Path.of(FillingDirectory.NAME, "mount/base"));
+            }
+            case RESTORE_UNFINISHED -> {
+                Files.createDirectory(cluster.data.resolve(UnfinishedRestore.DIRECTORY));
+                Files.writeString(
+                        cluster.data.resolve(UnfinishedRestore.ADVICE), "the server refuses logins\nrun it again\n");
             }
             case FILLING_STRAY -> Files.createDirectories(cluster.data.resolve(FillingDirectory.NAME + "/base"));
             case PG_WAL_UNREADABLE -> ScratchDirectory.delete(status(""));

@@ -1,8 +1,5 @@
 package io.tidemark.pipeline.api;
 
-import io.tidemark.pipeline.restore.request.Note;
-import io.tidemark.pipeline.restore.start.ServerStart;
-
 import static io.tidemark.pipeline.base.control.Await.await;
 import static io.tidemark.pipeline.base.control.Await.awaitDone;
 
@@ -28,8 +25,10 @@ import io.tidemark.pipeline.maintenance.verify.VerifyOperation;
 import io.tidemark.pipeline.postgres.wal.WalFileName;
 import io.tidemark.pipeline.repository.catalog.Repository;
 import io.tidemark.pipeline.restore.Restore;
+import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.run.Restored;
 import io.tidemark.pipeline.restore.start.ServerPrograms;
+import io.tidemark.pipeline.restore.start.ServerStart;
 import io.tidemark.pipeline.restore.start.StartCommand;
 import io.tidemark.pipeline.runtime.Site;
 import io.tidemark.pipeline.runtime.cluster.OpenedRepositories;
@@ -146,14 +145,17 @@ public final class Cluster {
                 events.next(answers.shown(planned.plan()));
                 Restored done =
                         restore.run(planned, new ProgressEvents(events), other -> events.next(answers.shown(other)));
-                List<Note> corrected = Note.Kind.SERVER.of(restore.finish(done.plan(), ServerStart.Means.of(site, settings, ServerStart.Shown.NOT))
-                        .map(outcome -> outcome.started().notes())
-                        .orElse(List.of()));
+                List<Note> corrected = Note.Kind.SERVER.of(
+                        restore.finish(done.plan(), ServerStart.Means.of(site, settings, ServerStart.Shown.NOT))
+                                .map(outcome -> outcome.started().notes())
+                                .orElse(List.of()));
                 String start = new StartCommand(
                                 done.plan().request().destination().config().debian())
                         .of(done.plan());
                 events.next(new FinishedRestore(
-                        answers.shown(done.plan()), start, PlannedRestore.texts(done.with(corrected).remarks(), hints)));
+                        answers.shown(done.plan()),
+                        start,
+                        PlannedRestore.texts(done.with(corrected).remarks(), hints)));
             }
         });
     }

@@ -1,13 +1,9 @@
 package io.tidemark.pipeline.api;
 
-import io.tidemark.pipeline.base.hint.OwnCommand;
-import io.tidemark.pipeline.restore.start.ServerStart;
-import io.tidemark.pipeline.restore.start.StartCommand;
-import java.time.Clock;
-
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.base.hint.OwnCommand;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.restore.RestoreOrder;
 import io.tidemark.pipeline.restore.request.Destination;
@@ -15,7 +11,10 @@ import io.tidemark.pipeline.restore.request.KeyChoice;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.start.ServerPrograms;
+import io.tidemark.pipeline.restore.start.ServerStart;
+import io.tidemark.pipeline.restore.start.StartCommand;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.EnumSet;
@@ -147,9 +146,11 @@ public final class RestoreOptions {
                     null,
                     ServerStart.Stay.ONLY_TO_CORRECT,
                     new ServerStart.Wishes(
-                            OwnCommand.NONE, accepts(RestoreObjection.OTHER_COLLATION), /* setsArchivingUpLater= */ false, clock));
-            return new RestoreOrder(
-                    asked, sources, null, "", List.of(), programs, start, /* takesOver= */ false, null);
+                            OwnCommand.NONE,
+                            accepts(RestoreObjection.OTHER_COLLATION),
+                            /* setsArchivingUpLater= */ false,
+                            clock));
+            return new RestoreOrder(asked, sources, null, "", List.of(), programs, start, /* takesOver= */ false, null);
         } catch (IllegalArgumentException wrong) {
             throw new UsageError("RestoreOptions: " + wrong.getMessage(), wrong);
         }

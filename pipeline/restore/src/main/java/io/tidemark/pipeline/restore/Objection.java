@@ -26,9 +26,7 @@ public record Objection(Kind kind, TidemarkException refusal) {
 
         /** Whether a plan that is only shown fails too. */
         boolean stopsADryRun() {
-            return this == REPOSITORY_LEFT
-                    || this == INVALID_DATABASE
-                    || this == COPY_IN_OWN_DIRECTORY;
+            return this == REPOSITORY_LEFT || this == INVALID_DATABASE || this == COPY_IN_OWN_DIRECTORY;
         }
     }
 }

@@ -1,8 +1,5 @@
 package io.tidemark.pipeline.restore;
 
-import io.tidemark.pipeline.restore.start.ServerStart;
-import java.util.function.Function;
-
 import static io.tidemark.pipeline.restore.request.Note.Kind.SERVER;
 import static java.util.Objects.requireNonNull;
 
@@ -25,6 +22,7 @@ import io.tidemark.pipeline.restore.run.Execution;
 import io.tidemark.pipeline.restore.run.Restored;
 import io.tidemark.pipeline.restore.saved.OldHost;
 import io.tidemark.pipeline.restore.start.HostNeeds;
+import io.tidemark.pipeline.restore.start.ServerStart;
 import io.tidemark.pipeline.runtime.Site;
 import io.tidemark.pipeline.search.before.TurningPoint;
 import io.tidemark.pipeline.search.before.UndoneStatement;
@@ -36,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -237,7 +236,11 @@ public final class Restore implements AutoCloseable {
     }
 
     private static Restored execute(
-            RestoreSources sources, RestorePlan plan, Progress progress, Function<RestorePlan, List<String>> closing, Consumer<RestorePlan> anew) {
+            RestoreSources sources,
+            RestorePlan plan,
+            Progress progress,
+            Function<RestorePlan, List<String>> closing,
+            Consumer<RestorePlan> anew) {
         List<String> created = sources.creation().create(plan);
         Site site = sources.site();
         return new Execution(sources.planner(), RangeReading.of(site.configuration()), site.events())

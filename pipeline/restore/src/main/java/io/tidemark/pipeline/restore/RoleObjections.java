@@ -3,15 +3,11 @@ package io.tidemark.pipeline.restore;
 import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.base.hint.OwnCommand;
-import io.tidemark.pipeline.restore.plan.LostState;
-import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.Destination;
-import io.tidemark.pipeline.restore.start.HostNeeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import reactor.core.scheduler.Scheduler;
 
 /** The objections to a server that would run in another role than its users believe. Blocks. */
 final class RoleObjections {

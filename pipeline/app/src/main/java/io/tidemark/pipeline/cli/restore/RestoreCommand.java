@@ -1,9 +1,5 @@
 package io.tidemark.pipeline.cli.restore;
 
-import io.tidemark.pipeline.restore.request.Destination;
-import io.tidemark.pipeline.restore.server.Gate;
-import io.tidemark.pipeline.restore.start.ServerStart.Started;
-
 import static io.tidemark.pipeline.base.control.Await.awaitDone;
 import static java.util.Objects.requireNonNull;
 
@@ -30,10 +26,12 @@ import io.tidemark.pipeline.restore.RestoreOrder;
 import io.tidemark.pipeline.restore.directory.ParentDirectories;
 import io.tidemark.pipeline.restore.plan.PlanReport;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.run.Restored;
+import io.tidemark.pipeline.restore.server.Gate;
 import io.tidemark.pipeline.restore.start.ServerStart;
 import io.tidemark.pipeline.restore.start.StartCommand;
 import io.tidemark.pipeline.restore.start.TimeEstimate;
@@ -269,7 +267,10 @@ public final class RestoreCommand implements Verb, GroupedOptions {
         request = request.typedAs(typed(request));
         starting.start |= instant.isAsked && request.destination().standby() == null;
         ServerStart start = starting.of(
-                context, request, startCommand(), new ServerStart.Wishes(typed(), starting.opensAtOnce, takeOver, context.clock()));
+                context,
+                request,
+                startCommand(),
+                new ServerStart.Wishes(typed(), starting.opensAtOnce, takeOver, context.clock()));
         RootExpectation expected = root == null ? null : expectation(root);
         UndoneStatement statement = asked.before(times);
         TargetOptions.remarkOn(statement, context.console());
@@ -374,7 +375,8 @@ public final class RestoreCommand implements Verb, GroupedOptions {
         }
 
         replaying = Gate.isClosed(done.plan().directory());
-        ServerStart.Outcome outcome = restore.finish(done.plan(), StartOptions.means(context)).orElse(null);
+        ServerStart.Outcome outcome =
+                restore.finish(done.plan(), StartOptions.means(context)).orElse(null);
         ServerStart.Started started = outcome == null ? null : outcome.started();
         String command = startCommand().of(done.plan());
         Output report = context.console().report(Weight.GOOD);
@@ -406,7 +408,10 @@ public final class RestoreCommand implements Verb, GroupedOptions {
         } else {
             Destination destination = done.plan().request().destination();
             RestoreText.showStart(
-                    report, destination, command, destination.standby() == null ? "recovers to the target:" : "stays a standby:");
+                    report,
+                    destination,
+                    command,
+                    destination.standby() == null ? "recovers to the target:" : "stays a standby:");
         }
         Optional.ofNullable(outcome).ifPresent(ServerStart.Outcome::requireNoFault);
     }

@@ -1,7 +1,5 @@
 package io.tidemark.pipeline.cli.restore;
 
-import io.tidemark.pipeline.restore.directory.TargetDirectory;
-
 import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.base.hint.ShownCommand;
 import io.tidemark.pipeline.cli.command.CommandContext;
@@ -10,6 +8,7 @@ import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.repository.filling.FillingStatus;
 import io.tidemark.pipeline.restore.archiving.ArchiveProof;
+import io.tidemark.pipeline.restore.directory.TargetDirectory;
 import io.tidemark.pipeline.restore.plan.PlanText;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.Destination;
@@ -79,7 +78,9 @@ record RestoreText(boolean verbose) {
         }
         report.println("next        start PostgreSQL, which " + which);
         report.println(Printable.of("            "
-                + ServerService.of(TargetDirectory.resolved(destination.directory())).start().orElse(command)));
+                + ServerService.of(TargetDirectory.resolved(destination.directory()))
+                        .start()
+                        .orElse(command)));
     }
 
     static void showArchiving(CommandContext context, ServerStart.Started started) {

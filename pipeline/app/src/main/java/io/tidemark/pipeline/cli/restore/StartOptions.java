@@ -1,17 +1,14 @@
 package io.tidemark.pipeline.cli.restore;
 
-import io.tidemark.pipeline.cli.console.Output;
-
 import io.tidemark.pipeline.base.config.ClusterSettings;
-import io.tidemark.pipeline.base.config.RepositorySettings;
 import io.tidemark.pipeline.base.event.Progress;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.console.Console.Weight;
+import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.cli.text.OptionText;
 import io.tidemark.pipeline.cli.text.ProgressLine;
-import io.tidemark.pipeline.restore.archiving.ArchiveProof;
 import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.start.Recovered;
@@ -19,14 +16,10 @@ import io.tidemark.pipeline.restore.start.ServerPrograms;
 import io.tidemark.pipeline.restore.start.ServerStart;
 import io.tidemark.pipeline.restore.start.StartCommand;
 import io.tidemark.pipeline.runtime.report.Printable;
-import io.tidemark.sinks.ObjectStore;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -111,18 +104,14 @@ final class StartOptions {
     }
 
     static ServerStart.Means means(CommandContext context) {
-        return ServerStart.Means.of(context.site(), context.cluster(),
-                new ServerStart.Shown() {
-                    @Override
-                    public <T> T during(String what, Function<Progress, T> steps) {
-                        ProgressLine progress = new ProgressLine(
-                                what,
-                                context.console(),
-                                context.clock(),
-                                context.site().cpu());
-                        return progress.shownDuring(() -> steps.apply(progress));
-                    }
-                });
+        return ServerStart.Means.of(context.site(), context.cluster(), new ServerStart.Shown() {
+            @Override
+            public <T> T during(String what, Function<Progress, T> steps) {
+                ProgressLine progress = new ProgressLine(
+                        what, context.console(), context.clock(), context.site().cpu());
+                return progress.shownDuring(() -> steps.apply(progress));
+            }
+        });
     }
 
     /** What {@code --json} prints if the restore itself was an earlier run's. */
@@ -146,10 +135,14 @@ final class StartOptions {
                 "recovered   to the target, " + recovered.end() + ": " + Amounts.size(recovered.walBytes())
                         + " of WAL in " + Amounts.time(Duration.ofMillis(recovered.millis() + 500)),
                 started.port() == null
-                        ? "stopped     on timeline " + recovered.timeline() + (briefly ? ", ready for Patroni" : ", ready for clients")
+                        ? "stopped     on timeline " + recovered.timeline()
+                                + (briefly ? ", ready for Patroni" : ", ready for clients")
                         : "running     on port " + started.port()
                                 + (recovered.timeline() == null
-                                        ? ", paused and read-only" + (started.resume() == null ? " until SELECT pg_catalog.pg_wal_replay_resume()" : "")
+                                        ? ", paused and read-only"
+                                                + (started.resume() == null
+                                                        ? " until SELECT pg_catalog.pg_wal_replay_resume()"
+                                                        : "")
                                         : ", read-write on timeline " + recovered.timeline())
                                 + "; its output goes to " + started.log()));
         started.notes().forEach(note -> lines.add("note        " + note));

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The one verdict on a cluster. Each concern gets a finding. It is OK only on evidence, and skipped otherwise. */
@@ -128,8 +129,21 @@ public final class Health {
                             : Concern.PROMOTION_WAITS.sentence(),
                     "its log says why. Restart it before you promote another server, or finish with `tidemark promote`");
         }
+        String restore = directory.unfinishedRestore();
+        if (restore != null) {
+            found.fail(
+                    Concern.RESTORE_UNFINISHED,
+                    FailureKind.POSTGRES,
+                    restore.lines().findFirst().orElse(""),
+                    "unless it is still running, " + restore.lines().skip(1).collect(Collectors.joining(" ")));
+        }
         new EncryptionHealth(found).judge(directory.protection());
-        found.otherwise(Verdict.OK, Concern.SLOT_FILLS_WAL, Concern.WAL_GIVEN_UP, Concern.PROMOTION_WAITS);
+        found.otherwise(
+                Verdict.OK,
+                Concern.SLOT_FILLS_WAL,
+                Concern.WAL_GIVEN_UP,
+                Concern.PROMOTION_WAITS,
+                Concern.RESTORE_UNFINISHED);
     }
 
     /** It judges by the files that wait, not by the time of the last archived one. */

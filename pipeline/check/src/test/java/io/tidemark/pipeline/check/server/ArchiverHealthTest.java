@@ -42,7 +42,8 @@ final class ArchiverHealthTest {
                         Map.of(),
                         null,
                         null,
-                        WalProtection.UNKNOWN),
+                        WalProtection.UNKNOWN,
+                        null),
                 waiting,
                 archiver,
                 null));

@@ -73,7 +73,8 @@ final class Standings {
                 Map.of("tidemark", 32L << 20),
                 null,
                 null,
-                WalProtection.NOT_WANTED);
+                WalProtection.NOT_WANTED,
+                null);
         Standing.Cluster cluster = new Standing.Cluster(
                 new ClusterSettings("main", null, null, null, null),
                 new Standing.Wal(directory, null, 160 << 20, 1048576.0, null),

@@ -83,7 +83,8 @@ final class WalDirectoryTest {
                             Map.of(),
                             null,
                             null,
-                            WalProtection.UNKNOWN));
+                            WalProtection.UNKNOWN,
+                            null));
         }
         WalDirectory last = new WalDirectory(
                 WaitingWal.NONE,
@@ -94,7 +95,8 @@ final class WalDirectoryTest {
                 Map.of(),
                 null,
                 null,
-                WalProtection.UNKNOWN);
+                WalProtection.UNKNOWN,
+                null);
 
         Standing.Wal wal = figures.standing(new Survey.Answer<>(last, Standings.NOW, null), null);
 

@@ -153,7 +153,8 @@ final class CourierTest {
                 Map.of(),
                 null,
                 null,
-                WalProtection.NOT_WANTED);
+                WalProtection.NOT_WANTED,
+                null);
         return new Standing(
                 now,
                 now,

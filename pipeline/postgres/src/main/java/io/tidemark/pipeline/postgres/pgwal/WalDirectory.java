@@ -7,6 +7,7 @@ import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.postgres.DatabaseState;
 import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.postgres.PromotionFiles;
+import io.tidemark.pipeline.postgres.UnfinishedRestore;
 import io.tidemark.pipeline.postgres.WalProtection;
 import io.tidemark.pipeline.postgres.wal.WalFileName;
 import java.io.IOException;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param givenUp the last segment that a person has given up since the last backup on this host; null for none
  * @param promotion the call of archive-get that holds a standby; null for none
  * @param protection whether pg_tde encrypts the WAL
+ * @param unfinishedRestore as {@link UnfinishedRestore#in} returns it; null for none
  */
 public record WalDirectory(
         WaitingWal waiting,
@@ -42,7 +44,8 @@ public record WalDirectory(
         Map<String, Long> slots,
         @Nullable WalSegmentName givenUp,
         PromotionFiles.@Nullable Wait promotion,
-        WalProtection protection) {
+        WalProtection protection,
+        @Nullable String unfinishedRestore) {
     public WalDirectory {
         slots = Map.copyOf(slots);
     }
@@ -105,7 +108,8 @@ public record WalDirectory(
                 Files.exists(dataDirectory.resolve("standby.signal"))
                         ? new PromotionFiles(dataDirectory).waiting().orElse(null)
                         : null,
-                WalProtection.of(dataDirectory));
+                WalProtection.of(dataDirectory),
+                UnfinishedRestore.in(dataDirectory).orElse(null));
     }
 
     /** Returns up to where the server takes its WAL for archived; null if that is not known. */

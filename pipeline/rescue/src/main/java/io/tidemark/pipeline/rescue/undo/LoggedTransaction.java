@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.rescue.undo;
 
-import io.tidemark.pipeline.postgres.wal.log.RelationLengths;
 import static io.tidemark.pipeline.base.control.Await.awaitDone;
 import static io.tidemark.pipeline.base.control.Await.awaitList;
 import static io.tidemark.pipeline.rescue.scratch.ScratchServer.value;
@@ -14,6 +13,7 @@ import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.postgres.SqlText;
 import io.tidemark.pipeline.postgres.wal.RowChange;
 import io.tidemark.pipeline.postgres.wal.WalRecord;
+import io.tidemark.pipeline.postgres.wal.log.RelationLengths;
 import io.tidemark.pipeline.postgres.wal.log.TransactionEnd;
 import io.tidemark.pipeline.postgres.wal.rmgr.EndRecord;
 import io.tidemark.pipeline.postgres.wal.rmgr.MainData;

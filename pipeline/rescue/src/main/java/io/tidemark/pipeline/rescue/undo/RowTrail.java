@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.rescue.undo;
 
-import io.tidemark.pipeline.postgres.wal.log.RelationLengths;
 import io.tidemark.crypto.postgres.ForkNumber;
 import io.tidemark.crypto.postgres.RelFileLocator;
 import io.tidemark.pipeline.postgres.wal.BlockReference;
@@ -8,6 +7,7 @@ import io.tidemark.pipeline.postgres.wal.RmgrId;
 import io.tidemark.pipeline.postgres.wal.RowChange;
 import io.tidemark.pipeline.postgres.wal.WalRecord;
 import io.tidemark.pipeline.postgres.wal.heap.UpdatedColumns;
+import io.tidemark.pipeline.postgres.wal.log.RelationLengths;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;

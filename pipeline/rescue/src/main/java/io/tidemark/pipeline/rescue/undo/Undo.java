@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.rescue.undo;
 
-import io.tidemark.pipeline.rescue.scratch.LoadGuard;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.postgres.Lsn;
@@ -8,6 +7,7 @@ import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.postgres.wal.encoding.ServerEncoding;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.rescue.scratch.ExportOutput;
+import io.tidemark.pipeline.rescue.scratch.LoadGuard;
 import io.tidemark.pipeline.rescue.scratch.RowCondition;
 import io.tidemark.pipeline.rescue.scratch.RowSecurity;
 import io.tidemark.pipeline.rescue.scratch.ScratchPlace;

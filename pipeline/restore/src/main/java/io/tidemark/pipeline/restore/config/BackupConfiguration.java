@@ -1,6 +1,8 @@
 package io.tidemark.pipeline.restore.config;
 
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration;
+import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration.Member;
 import io.tidemark.pipeline.restore.server.AutoConf;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -16,17 +18,14 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration.Member;
-import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
-import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.StoredFile;
-
 /**
  * All configuration that one backup has. Secret. Pure.
  *
  * @param autoConf the text of {@code postgresql.auto.conf}
  * @param certificates the TLS files in its data directory
  */
-public record BackupConfiguration(Header backup, StoredConfiguration stored, String autoConf, List<Member> certificates) {
+public record BackupConfiguration(
+        Header backup, StoredConfiguration stored, String autoConf, List<Member> certificates) {
     private static final String GONE = "# The newest backup has no such file, so tidemark restore has emptied it.\n";
 
     /** Returns the files in the data directory, by their paths in it. */
@@ -57,13 +56,15 @@ public record BackupConfiguration(Header backup, StoredConfiguration stored, Str
         SortedMap<Path, Member> own = inData();
         // A file in an included directory would count without being named.
         older.inData().forEach((path, file) -> {
-            if (stored.directories().contains(stored.dataDirectory().resolve(path).getParent())) {
+            if (stored.directories()
+                    .contains(stored.dataDirectory().resolve(path).getParent())) {
                 own.putIfAbsent(path, new Member(path, file.role(), file.mode(), GONE, /* isInBackup= */ true));
             }
         });
         SortedMap<Path, Member> files = new TreeMap<>();
         own.forEach((path, file) -> files.put(
-                root.resolve(path), new Member(root.resolve(path), file.role(), file.mode(), file.text(), isRestored.test(path))));
+                root.resolve(path),
+                new Member(root.resolve(path), file.role(), file.mode(), file.text(), isRestored.test(path))));
         return files;
     }
 
@@ -84,7 +85,8 @@ public record BackupConfiguration(Header backup, StoredConfiguration stored, Str
                 .forEach(line -> contents.put(AutoConf.name(line), AutoConf.value(line)));
         Stream.concat(stored.files().stream(), certificates.stream())
                 .filter(file -> file.role() != StoredConfiguration.Role.SETTINGS)
-                .forEach(file -> contents.merge(String.valueOf(file.path().getFileName()), file.text(), String::concat));
+                .forEach(
+                        file -> contents.merge(String.valueOf(file.path().getFileName()), file.text(), String::concat));
         return contents;
     }
 

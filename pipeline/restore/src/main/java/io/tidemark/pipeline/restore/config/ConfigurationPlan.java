@@ -58,7 +58,9 @@ public record ConfigurationPlan(
         }
         List<String> all = new ArrayList<>(kept.settings() == null ? notes : List.of());
         all.add("the cluster keeps "
-                + (kept.renamed() == null ? "today's configuration files" : "the configuration files of '" + kept.renamed() + "', which are newer than all backups")
+                + (kept.renamed() == null
+                        ? "today's configuration files"
+                        : "the configuration files of '" + kept.renamed() + "', which are newer than all backups")
                 + "; " + OldCluster.Consent.CONFIG_OF_BACKUP
                 + " takes those of the backup");
         return new ConfigurationPlan(
@@ -80,7 +82,9 @@ public record ConfigurationPlan(
     public ConfigurationPlan over(SortedMap<Path, Member> inData, String autoConf) {
         SortedMap<Path, Member> all = new TreeMap<>(inData);
         files.forEach((path, file) -> all.merge(
-                path, file, (later, adapted) -> new Member(path, file.role(), file.mode(), adapted.text(), later.isInBackup())));
+                path,
+                file,
+                (later, adapted) -> new Member(path, file.role(), file.mode(), adapted.text(), later.isInBackup())));
         return new ConfigurationPlan(
                 base,
                 all,
@@ -94,7 +98,14 @@ public record ConfigurationPlan(
 
     public ConfigurationPlan noting(List<String> more) {
         return new ConfigurationPlan(
-                base, files, directories, settings, settingsFile, Stream.concat(notes.stream(), more.stream()).toList(), debian, present);
+                base,
+                files,
+                directories,
+                settings,
+                settingsFile,
+                Stream.concat(notes.stream(), more.stream()).toList(),
+                debian,
+                present);
     }
 
     /** Whether the restored directory gets a {@code postgresql.auto.conf} from the backup or from the old cluster. */

@@ -5,6 +5,7 @@ import io.tidemark.pipeline.keys.tde.TdeFiles;
 import io.tidemark.pipeline.keys.tde.replay.ReplayRewrite;
 import io.tidemark.pipeline.keys.tde.replay.RestoredKeyRules;
 import io.tidemark.pipeline.keys.tde.replay.RestoredTablespaces;
+import io.tidemark.pipeline.postgres.UnfinishedRestore;
 import io.tidemark.pipeline.postgres.pgwal.ProvidedWal;
 import io.tidemark.pipeline.postgres.pgwal.RestoredTimeline;
 import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
@@ -34,15 +35,6 @@ public final class RestoredPaths {
     public static final FilePath REPLAYED_TABLESPACES = FilePath.of(RestoredTablespaces.FILE);
     public static final FilePath KEY_FILES = FilePath.of(TdeFiles.DIRECTORY);
 
-    /**
-     * The directory of a restore that has not finished with its server. {@code pg_basebackup} leaves out all names with this prefix, and {@code pg_rewind}
-     * those within a directory.
-     */
-    public static final String UNFINISHED = "pgsql_tmp.tidemark";
-
-    /** The settings that keep the server closed. */
-    public static final String GATE = UNFINISHED + "/pgsql_tmp.conf";
-
     private static final FilePath FILLING = FilePath.of(FillingDirectory.NAME);
     /** pg_tde gives this ending to the new key file while it rotates a key. */
     private static final String HALF = ".r";
@@ -66,7 +58,7 @@ public final class RestoredPaths {
             RestoredTimeline.FILE,
             ProvidedWal.FILE,
             StoredConfiguration.NAME,
-            UNFINISHED);
+            UnfinishedRestore.DIRECTORY);
 
     private RestoredPaths() {}
 

@@ -3,7 +3,7 @@ package io.tidemark.pipeline.restore.filling;
 import static io.tidemark.pipeline.base.control.Await.awaitDone;
 import static io.tidemark.pipeline.base.control.Await.sequential;
 
-import io.tidemark.pipeline.restore.files.RestoredPaths;
+import io.tidemark.pipeline.postgres.UnfinishedRestore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -22,7 +22,7 @@ public final class EarlyFiller implements AutoCloseable {
 
     /** The working directory is that of the filling. The first argument is this process. */
     private static final String WAIT = "while [ -e early-filler ] && { [ -e ../recovery.signal ] || [ -e ../"
-            + RestoredPaths.GATE + " ]; } && [ -d \"/proc/$0\" ]; do sleep 0.1; done; exec \"$@\"";
+            + UnfinishedRestore.GATE + " ]; } && [ -d \"/proc/$0\" ]; do sleep 0.1; done; exec \"$@\"";
 
     private static final Duration FOR_THE_NEXT = Duration.ofSeconds(15);
 

@@ -7,6 +7,7 @@ import static io.tidemark.sinks.SideBySide.sideBySide;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.base.failure.StoreFailed;
+import io.tidemark.pipeline.postgres.UnfinishedRestore;
 import io.tidemark.pipeline.repository.catalog.layout.ClaimName;
 import io.tidemark.pipeline.repository.filling.FillingDirectory;
 import io.tidemark.pipeline.repository.filling.FillingRecord;
@@ -195,7 +196,7 @@ public final class Filler {
     private boolean isClosed() {
         Path data = directory.dataDirectory();
         return Files.exists(RestoredPaths.RECOVERY_SIGNAL.under(data))
-                || Files.exists(data.resolve(RestoredPaths.GATE));
+                || Files.exists(data.resolve(UnfinishedRestore.GATE));
     }
 
     private void pause(Duration time) {

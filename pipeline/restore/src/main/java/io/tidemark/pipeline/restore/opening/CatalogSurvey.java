@@ -4,6 +4,7 @@ import io.tidemark.pipeline.postgres.wal.heap.NamingCatalog;
 import io.tidemark.pipeline.postgres.wal.heap.RelationKind;
 import io.tidemark.pipeline.postgres.wal.log.LogFacts;
 import io.tidemark.pipeline.postgres.wal.log.RelationLengths;
+import io.tidemark.pipeline.restore.opening.Corrections.Kind;
 import java.io.IOException;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -13,8 +14,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
-
-import io.tidemark.pipeline.restore.opening.Corrections.Kind;
 
 /** Decides a {@link Forecast}: first from the catalogs of the backup, then from what the WAL may change in them. One use. Blocks. */
 final class CatalogSurvey {
@@ -81,7 +80,8 @@ final class CatalogSurvey {
                     known.putIfAbsent(one.library() + one.version(), one);
                 }));
         for (long catalog : USING_COLLATIONS) {
-            // An OID is aligned in every row, also in a vector. Another number that equals it only causes a needless comparison.
+            // An OID is aligned in every row, also in a vector. Another number that equals it only causes a needless
+            // comparison.
             database.eachRow(catalog, row -> {
                 for (int at = 0; at + Integer.BYTES <= row.limit(); at += Integer.BYTES) {
                     StoredCollation used = byOid.remove(Integer.toUnsignedLong(row.getInt(at)));
@@ -135,14 +135,18 @@ final class CatalogSurvey {
                 || lengths.isShortened()
                 || lengths.grown().stream().anyMatch(length -> filesOfConnections.contains(length.file()))
                 // VACUUM FULL gives a catalog a file that is not watched.
-                || facts.removals().stream().flatMap(one -> one.files().stream()).anyMatch(filesOfConnections::contains)
-                || facts.names().stream().anyMatch(named -> named.change().row().name().equals("dblink_pkey_results"));
+                || facts.removals().stream()
+                        .flatMap(one -> one.files().stream())
+                        .anyMatch(filesOfConnections::contains)
+                || facts.names().stream()
+                        .anyMatch(named -> named.change().row().name().equals("dblink_pkey_results"));
     }
 
     /** An index, a partitioned table and a database each get a new name. */
     private static boolean mayUseCollation(LogFacts facts) {
         return facts.isCut(LogFacts.Part.NAMES)
-                || facts.names().stream().map(named -> named.change().row().relation())
+                || facts.names().stream()
+                        .map(named -> named.change().row().relation())
                         .anyMatch(relation -> relation == null
                                 || relation.kind() == RelationKind.INDEX
                                 || relation.kind() == RelationKind.PARTITIONED_TABLE);

@@ -1,7 +1,5 @@
 package io.tidemark.pipeline.restore.opening;
 
-import java.util.function.Consumer;
-
 import static io.tidemark.pipeline.base.control.Await.await;
 import static java.util.Objects.requireNonNull;
 
@@ -16,6 +14,7 @@ import io.tidemark.pipeline.runtime.BufferMemory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 

@@ -1,33 +1,25 @@
 package io.tidemark.pipeline.restore.opening;
 
-import io.tidemark.pipeline.repository.stage.SmallFile;
-import java.io.ByteArrayOutputStream;
-import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
-
 import static io.tidemark.pipeline.base.control.Await.await;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.base.event.Progress;
 import io.tidemark.pipeline.postgres.PostgresConnection;
 import io.tidemark.pipeline.postgres.wal.encoding.ServerEncoding;
-import io.tidemark.pipeline.restore.files.SafeDirectory;
+import io.tidemark.pipeline.repository.stage.SmallFile;
 import io.tidemark.pipeline.restore.plan.LostState;
 import io.tidemark.pipeline.restore.request.RestoreFailure;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -100,7 +92,8 @@ public final class Corrections {
             if (database.allowsConnections() && !isFound.get()) {
                 var unused = sessions.in(database.name(), session -> {
                     isFound.set((kinds.contains(Kind.INDEXES) && ChangedCollations.areIn(session))
-                            || (kinds.contains(Kind.DISCONNECT) && !Disconnection.all(session).isEmpty()));
+                            || (kinds.contains(Kind.DISCONNECT)
+                                    && !Disconnection.all(session).isEmpty()));
                     nameRemaining(session, database);
                 });
             }
@@ -118,7 +111,8 @@ public final class Corrections {
                 }
                 setAllowsConnections(oid, "true");
             }
-            DatabaseStates.Unchecked unchecked = sessions.in(database.name(), session -> correct(session, database, progress))
+            DatabaseStates.Unchecked unchecked = sessions.in(
+                            database.name(), session -> correct(session, database, progress))
                     .filter(any -> !kinds.isEmpty())
                     .map(why -> new DatabaseStates.Unchecked(ServerEncoding.shown(database.name()), why))
                     .orElse(null);
@@ -192,8 +186,8 @@ public final class Corrections {
         if (all.isEmpty()) {
             return;
         }
-        StringBuilder statements = new StringBuilder(
-                String.format(Locale.ROOT, CONNECT, database.oid(), session.encoding().name()));
+        StringBuilder statements = new StringBuilder(String.format(
+                Locale.ROOT, CONNECT, database.oid(), session.encoding().name()));
         for (int i = all.size() - 1; i >= 0; i--) {
             statements.append(all.get(i).mend()).append(";\n");
         }
@@ -209,7 +203,10 @@ public final class Corrections {
         } catch (IOException e) {
             throw RestoreFailure.writing(SCRIPT, e);
         }
-        note("these are switched off in the copy: ", all.stream().map(Disconnection::object).toList(), database);
+        note(
+                "these are switched off in the copy: ",
+                all.stream().map(Disconnection::object).toList(),
+                database);
         Disconnection.carryOut(session, all);
     }
 }

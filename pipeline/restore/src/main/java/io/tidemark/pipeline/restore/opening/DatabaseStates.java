@@ -51,7 +51,10 @@ public record DatabaseStates(
 
     public DatabaseStates withNote(String note) {
         return new DatabaseStates(
-                emptied, closedByOrigin, unchecked, Stream.concat(notes.stream(), Stream.of(note)).toList());
+                emptied,
+                closedByOrigin,
+                unchecked,
+                Stream.concat(notes.stream(), Stream.of(note)).toList());
     }
 
     public JsonObject json() {

@@ -70,7 +70,8 @@ public record Disconnection(String object, String cut, String mend) {
 
     /** It would still drop the slots of tables that are being copied. From PostgreSQL 19 on, ALTER SUBSCRIPTION may try the new address. */
     private static final String PUBLISHERS = "SELECT format('subscription %I', subname),"
-            + " format('UPDATE pg_subscription SET subconninfo = %L WHERE oid = %s', 'password=none hostaddr=' || " + NOWHERE + ", oid),"
+            + " format('UPDATE pg_subscription SET subconninfo = %L WHERE oid = %s', 'password=none hostaddr=' || "
+            + NOWHERE + ", oid),"
             + " format('ALTER SUBSCRIPTION %I CONNECTION %L', subname, subconninfo)"
             + OWN_SUBSCRIPTIONS + " AND strpos(subconninfo, " + NOWHERE + ") = 0";
 

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.restore.opening;
 
+import static io.tidemark.pipeline.base.control.Await.awaitDone;
+
 import io.tidemark.crypto.CryptoException;
 import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.postgres.wal.heap.NamingCatalog;
@@ -19,7 +21,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import static io.tidemark.pipeline.base.control.Await.awaitDone;
 
 /**
  * Which corrections a restored cluster may need at its target. A kind that is in neither map is proved to be needless, by the catalogs in the restored files
@@ -45,7 +46,9 @@ public record Forecast(Map<Corrections.Kind, String> found, Map<Corrections.Kind
         HostCollations host = new HostCollations(programs, cluster.blockSize(), cluster.postgres());
         CatalogSurvey survey = new CatalogSurvey(asked, host::versionsOf);
         try {
-            survey.readShared(catalogs(plan.directory().resolve("global"), cluster), plan.databases().leftOut().keySet());
+            survey.readShared(
+                    catalogs(plan.directory().resolve("global"), cluster),
+                    plan.databases().leftOut().keySet());
             for (Path database : databases(plan)) {
                 survey.readDatabase(catalogs(database, cluster));
             }

@@ -36,7 +36,10 @@ final class HostCollations {
     /** Only the GNU C library has a version. getconf of the others knows no such variable. */
     private static Set<String> ofLibc() {
         return ShortProgram.answer(List.of("sh", "-c", "getconf GNU_LIBC_VERSION || getconf PAGESIZE"), Map.of())
-                .map(answer -> Set.of(answer.startsWith("glibc ") ? answer.substring("glibc ".length()).strip() : ""))
+                .map(answer -> Set.of(
+                        answer.startsWith("glibc ")
+                                ? answer.substring("glibc ".length()).strip()
+                                : ""))
                 .orElse(Set.of());
     }
 

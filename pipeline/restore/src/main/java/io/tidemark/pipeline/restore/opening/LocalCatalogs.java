@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.restore.opening;
 
+import static java.util.Objects.requireNonNull;
+
 import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.postgres.wal.heap.CatalogRow;
 import io.tidemark.pipeline.postgres.wal.heap.HeapPage;
@@ -17,7 +19,6 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import static java.util.Objects.requireNonNull;
 
 /**
  * Reads the system catalogs of one database, or the shared ones, from their files. pg_tde encrypts none of them. Blocks.
@@ -43,7 +44,8 @@ public record LocalCatalogs(Path directory, int pageBytes, int postgres) {
                             .ifPresent(files::add));
         }
         if (files.isEmpty()) {
-            throw new NoSuchFileException(directory.resolve(Long.toString(catalog)).toString());
+            throw new NoSuchFileException(
+                    directory.resolve(Long.toString(catalog)).toString());
         }
         return files;
     }
@@ -54,7 +56,8 @@ public record LocalCatalogs(Path directory, int pageBytes, int postgres) {
 
     /** Returns whether the catalog has a page, even one without rows. */
     boolean hasPages(long catalog) throws IOException {
-        return filesOf(catalog).stream().anyMatch(file -> directory.resolve(file.toString()).toFile().length() > 0);
+        return filesOf(catalog).stream()
+                .anyMatch(file -> directory.resolve(file.toString()).toFile().length() > 0);
     }
 
     /** Passes on the columns of each row that is not known to be dead. They are lent. */
@@ -74,7 +77,8 @@ public record LocalCatalogs(Path directory, int pageBytes, int postgres) {
             while (in.readNBytes(page, 0, pageBytes) == pageBytes) {
                 new HeapPage(ByteBuffer.wrap(page))
                         .rows().stream()
-                                .filter(row -> row.creation() != HeapRow.Counts.NO && row.removal() != HeapRow.Counts.YES)
+                                .filter(row ->
+                                        row.creation() != HeapRow.Counts.NO && row.removal() != HeapRow.Counts.YES)
                                 .forEach(row -> rows.accept(row.columns().order(ByteOrder.LITTLE_ENDIAN)));
             }
         }

@@ -1,9 +1,13 @@
 package io.tidemark.pipeline.restore.opening;
 
+import static io.tidemark.pipeline.base.control.Await.await;
+import static java.util.Objects.requireNonNull;
+
 import io.tidemark.pipeline.base.event.Plural;
 import io.tidemark.pipeline.base.failure.HintedMessage;
 import io.tidemark.pipeline.base.failure.PostgresFailed;
 import io.tidemark.pipeline.postgres.PostgresConnection;
+import io.tidemark.pipeline.postgres.QueryResult.Row;
 import io.tidemark.pipeline.postgres.SqlText;
 import io.tidemark.pipeline.postgres.wal.encoding.ServerEncoding;
 import java.util.ArrayList;
@@ -14,10 +18,6 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import static io.tidemark.pipeline.base.control.Await.await;
-import static java.util.Objects.requireNonNull;
-
-import io.tidemark.pipeline.postgres.QueryResult.Row;
 
 /**
  * Moves the rows that this host's order of text puts into another partition. Queries would look for them only there. Blocks.
@@ -56,8 +56,8 @@ record RangePartitions(PostgresConnection session, String database) {
             partitions.forEach(this::requireFound);
             rows("COMMIT");
             if (moved > 0) {
-                notes.add("in database " + database + ", " + Plural.of(moved, "row") + " of " + ServerEncoding.shown(root)
-                        + " had to move to another partition");
+                notes.add("in database " + database + ", " + Plural.of(moved, "row") + " of "
+                        + ServerEncoding.shown(root) + " had to move to another partition");
             }
         });
         return notes;
@@ -94,7 +94,8 @@ record RangePartitions(PostgresConnection session, String database) {
         return new PostgresFailed(
                 "the rows of partition " + ServerEncoding.shown(partition.name()) + " in database " + database
                         + " do not fit this host's order of text: " + why,
-                "add a default partition to " + ServerEncoding.shown(partition.root()) + ", or give its partitions other bounds",
+                "add a default partition to " + ServerEncoding.shown(partition.root())
+                        + ", or give its partitions other bounds",
                 cause);
     }
 

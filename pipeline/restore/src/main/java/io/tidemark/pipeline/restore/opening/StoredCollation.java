@@ -44,6 +44,7 @@ record StoredCollation(long oid, String name, Library library, String version) {
                 .orElse("");
         return CatalogRow.ofOther(row)
                 .filter(any -> isOfLibc || provider == 'i')
-                .map(named -> new StoredCollation(named.oid(), named.name(), isOfLibc ? Library.C : Library.ICU, version));
+                .map(named ->
+                        new StoredCollation(named.oid(), named.name(), isOfLibc ? Library.C : Library.ICU, version));
     }
 }

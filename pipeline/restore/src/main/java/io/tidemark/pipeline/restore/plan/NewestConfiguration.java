@@ -1,11 +1,16 @@
 package io.tidemark.pipeline.restore.plan;
 
+import static io.tidemark.pipeline.base.control.Await.await;
+
 import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.postgres.startup.ServerConfiguration;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.StoredFile;
 import io.tidemark.pipeline.repository.catalog.pack.StoredText;
 import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration;
+import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration.Member;
 import io.tidemark.pipeline.restore.config.BackupConfiguration;
 import io.tidemark.pipeline.restore.config.ConfigurationPlan;
 import io.tidemark.pipeline.restore.config.ConfigurationPlanner;
@@ -31,11 +36,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Scheduler;
-import static io.tidemark.pipeline.base.control.Await.await;
-
-import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration.Member;
-import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
-import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.StoredFile;
 
 /**
  * Gives production the configuration of its newest backup, if no cluster on this host has a newer one. That of an earlier target might open a login again
@@ -47,8 +47,10 @@ record NewestConfiguration(Draft draft, ManifestSurvey survey, Scheduler cpu) {
     List<Header> later() {
         return draft.system().inventory().backups().stream()
                 .flatMap(backup -> Stream.ofNullable(backup.header()))
-                .filter(header -> header.stop().time().isAfter(draft.backup().stop().time()))
-                .sorted(Comparator.comparing((Header header) -> header.stop().time()).reversed())
+                .filter(header ->
+                        header.stop().time().isAfter(draft.backup().stop().time()))
+                .sorted(Comparator.comparing((Header header) -> header.stop().time())
+                        .reversed())
                 .toList();
     }
 
@@ -62,8 +64,9 @@ record NewestConfiguration(Draft draft, ManifestSurvey survey, Scheduler cpu) {
         for (Header header : later()) {
             try {
                 BackupConfiguration own = read(survey).orElse(null);
-                BackupConfiguration newest =
-                        own == null ? null : read(ManifestSurvey.ofIncomplete(manifest(header))).orElse(null);
+                BackupConfiguration newest = own == null
+                        ? null
+                        : read(ManifestSurvey.ofIncomplete(manifest(header))).orElse(null);
                 if (own != null && newest != null) {
                     return plan(destination, root, own, newest, notes);
                 }
@@ -71,7 +74,8 @@ record NewestConfiguration(Draft draft, ManifestSurvey survey, Scheduler cpu) {
                 if (!Unreadable.isFromRepository(why)) {
                     throw why;
                 }
-                notes.add("backup " + header.label() + " cannot be read, and may have a newer configuration: check pg_hba.conf");
+                notes.add("backup " + header.label()
+                        + " cannot be read, and may have a newer configuration: check pg_hba.conf");
             }
         }
         return Optional.empty();
@@ -84,9 +88,11 @@ record NewestConfiguration(Draft draft, ManifestSurvey survey, Scheduler cpu) {
         if (differences.isEmpty()) {
             return Optional.empty();
         }
-        String source = "backup " + newest.backup().label() + " of " + HostTime.seconds(newest.backup().stop().time());
+        String source = "backup " + newest.backup().label() + " of "
+                + HostTime.seconds(newest.backup().stop().time());
         if (!destination.config().isWanted() && own.hasSettingsInData() && !newest.hasSettingsInData()) {
-            notes.add(source + " has a newer configuration, outside of the data directory. --with-config restores that");
+            notes.add(
+                    source + " has a newer configuration, outside of the data directory. --with-config restores that");
             return Optional.empty();
         }
         ConfigurationPlan plan =
@@ -95,10 +101,15 @@ record NewestConfiguration(Draft draft, ManifestSurvey survey, Scheduler cpu) {
         String autoConf = new RoleSettings(
                         destination, null, List.of(ConfigurationPlanner.ofOrigin(newest.stored()), newest.autoConf()))
                 .fit(newest.autoConf(), RoleSettings.Was.OTHER);
-        notes.add("the configuration is the newest one, from " + source + ". It differs from that of the restored backup in "
-                + String.join(", ", differences) + "; " + OldCluster.Consent.CONFIG_OF_BACKUP + " takes the older one");
+        notes.add("the configuration is the newest one, from " + source
+                + ". It differs from that of the restored backup in " + String.join(", ", differences) + "; "
+                + OldCluster.Consent.CONFIG_OF_BACKUP + " takes the older one");
         return Optional.of(plan.over(
-                newest.over(own, root, path -> restored.contains(path) || own.pathsInData().contains(path)), autoConf));
+                newest.over(
+                        own,
+                        root,
+                        path -> restored.contains(path) || own.pathsInData().contains(path)),
+                autoConf));
     }
 
     /** Returns empty for a backup of a release that stored no configuration. */

@@ -1,13 +1,12 @@
 package io.tidemark.pipeline.restore.plan;
 
-import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
-
 import static io.tidemark.pipeline.base.control.Await.await;
 import static io.tidemark.pipeline.base.control.Await.awaitOptional;
 import static io.tidemark.pipeline.base.control.Await.sequential;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.repository.catalog.pack.PackReader;
 import io.tidemark.pipeline.repository.catalog.pack.ReadingTurns;
 import io.tidemark.pipeline.repository.catalog.pack.StoredChunks;
@@ -121,9 +120,12 @@ final class SmallFiles {
             return ConfigurationPlan.none(root).keeping(present);
         }
         ofOrigin = read.getT1().map(ConfigurationPlanner::ofOrigin).orElse("");
-        present = PresentConfiguration.of(destination, root, last, List.of(read.getT2().orElse(""), ofOrigin, read.getT3()));
+        present = PresentConfiguration.of(
+                destination, root, last, List.of(read.getT2().orElse(""), ofOrigin, read.getT3()));
         List<String> notes = new ArrayList<>();
-        ConfigurationPlan plan = present.names().isEmpty() ? newest.plan(destination, root, notes).orElse(null) : null;
+        ConfigurationPlan plan = present.names().isEmpty()
+                ? newest.plan(destination, root, notes).orElse(null)
+                : null;
         if (plan != null) {
             present = plan.present();
             return plan.noting(notes);

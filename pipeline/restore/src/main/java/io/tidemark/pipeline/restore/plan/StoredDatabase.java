@@ -7,7 +7,6 @@ import io.tidemark.pipeline.postgres.wal.heap.HeapRow;
 import io.tidemark.pipeline.postgres.wal.heap.NamingCatalog;
 import io.tidemark.pipeline.search.names.StoredVersion;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -18,7 +17,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A row of {@code pg_database}, read from the table's file in the backup.
@@ -27,11 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param locales of the operating system, which each login needs
  */
-record StoredDatabase(
-        long oid,
-        String name,
-        boolean isTemplate,
-        Set<String> locales) {
+record StoredDatabase(long oid, String name, boolean isTemplate, Set<String> locales) {
     private static final int NAME_BYTES = 64;
     /** The column {@code datistemplate} comes after the owner, the encoding and the locale provider. */
     private static final int TEMPLATE_AT = 4 + NAME_BYTES + 4 + 4 + 1;

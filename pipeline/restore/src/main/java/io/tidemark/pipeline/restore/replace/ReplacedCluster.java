@@ -1,7 +1,5 @@
 package io.tidemark.pipeline.restore.replace;
 
-import io.tidemark.pipeline.restore.files.RestoredPaths;
-
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.postgres.ServerSigns;
 import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
@@ -15,6 +13,7 @@ import io.tidemark.pipeline.restore.files.DirectoryState;
 import io.tidemark.pipeline.restore.files.LinkedDirectory;
 import io.tidemark.pipeline.restore.files.ManifestSurvey;
 import io.tidemark.pipeline.restore.files.Places;
+import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.server.RestoreCommandLine;
 import io.tidemark.pipeline.restore.unarchived.KeptWal;
@@ -174,7 +173,15 @@ public record ReplacedCluster(KeptWal wal, KeptFiles files, List<Path> survivors
             notes.add("the old cluster has WAL that the repository does not have and that is not replayed ("
                     + UnarchivedWal.describe(
                             leftOut.stream().map(Path::getFileName).toList()) + "): it is kept"
-                    + (overCluster ? " in '" + WalSource.keptIn(root, destination.locations().getOrDefault(Destination.WAL, RestoredPaths.WAL.under(root))) + "'" : "")
+                    + (overCluster
+                            ? " in '"
+                                    + WalSource.keptIn(
+                                            root,
+                                            destination
+                                                    .locations()
+                                                    .getOrDefault(Destination.WAL, RestoredPaths.WAL.under(root)))
+                                    + "'"
+                            : "")
                     + (destination.lineage() == Destination.Lineage.COPY
                             ? "; with --same-cluster it would be replayed"
                             : ""));

@@ -1,8 +1,5 @@
 package io.tidemark.pipeline.restore.run;
 
-import io.tidemark.pipeline.restore.server.Gate;
-import java.util.function.Function;
-
 import static io.tidemark.pipeline.base.control.Await.awaitDone;
 import static io.tidemark.pipeline.restore.request.Note.Kind.ROUTINE;
 import static io.tidemark.pipeline.restore.request.Note.Kind.SERVER;
@@ -34,6 +31,7 @@ import io.tidemark.pipeline.restore.replace.DirectoryCheck;
 import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.request.RestoreFailure;
 import io.tidemark.pipeline.restore.request.SourceLost;
+import io.tidemark.pipeline.restore.server.Gate;
 import io.tidemark.pipeline.restore.tde.FileChange;
 import io.tidemark.pipeline.restore.tde.PlainFiles;
 import io.tidemark.pipeline.restore.tde.RestoredKeys;
@@ -46,6 +44,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;

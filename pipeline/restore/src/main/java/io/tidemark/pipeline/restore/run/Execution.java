@@ -1,7 +1,5 @@
 package io.tidemark.pipeline.restore.run;
 
-import java.util.function.Function;
-
 import static io.tidemark.pipeline.restore.request.Note.Kind.SERVER;
 
 import io.tidemark.crypto.CryptoException;
@@ -21,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import reactor.core.publisher.Mono;
 
 /** Carries out a plan. {@link DirectoryRestorer} writes the directories from one repository, and another one takes over if that fails. */
@@ -41,7 +40,11 @@ public record Execution(Planner planner, RangeReading reading, EventLog events) 
     }
 
     /** @param closing is called when all files are there, before PostgreSQL can start on them. It returns what the user should know */
-    public Restored run(RestorePlan plan, List<Planner.Offer> offers, Progress progress, Consumer<RestorePlan> anew,
+    public Restored run(
+            RestorePlan plan,
+            List<Planner.Offer> offers,
+            Progress progress,
+            Consumer<RestorePlan> anew,
             Function<RestorePlan, List<String>> closing) {
         try {
             return withFailover(plan, offers, new ContinuedProgress(progress), anew, closing);
@@ -53,7 +56,11 @@ public record Execution(Planner planner, RangeReading reading, EventLog events) 
     }
 
     private Restored withFailover(
-            RestorePlan first, List<Planner.Offer> offers, Progress progress, Consumer<RestorePlan> anew, Function<RestorePlan, List<String>> closing) {
+            RestorePlan first,
+            List<Planner.Offer> offers,
+            Progress progress,
+            Consumer<RestorePlan> anew,
+            Function<RestorePlan, List<String>> closing) {
         List<RuntimeException> failures = new ArrayList<>();
         List<Note> remarks = new ArrayList<>();
         RestorePlan plan = first;

@@ -140,7 +140,12 @@ final class RestoredDirectories {
                     entry.getKey(),
                     plan.survey().entriesIn(entry.getKey())
                             + made
-                            + plan.config().entriesIn(directory, below -> plan.survey().directories().containsKey(entry.getKey().child(FilePath.nameOf(below)))));
+                            + plan.config()
+                                    .entriesIn(
+                                            directory,
+                                            below -> plan.survey()
+                                                    .directories()
+                                                    .containsKey(entry.getKey().child(FilePath.nameOf(below)))));
             at(spot.base()).finishDirectory(directory, entry.getValue().mode());
         }
         for (LinkedDirectory place : plan.places().outside()) {

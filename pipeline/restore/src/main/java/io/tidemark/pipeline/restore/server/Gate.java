@@ -1,9 +1,11 @@
 package io.tidemark.pipeline.restore.server;
 
+import static java.util.Objects.requireNonNull;
+
+import io.tidemark.pipeline.postgres.UnfinishedRestore;
 import io.tidemark.pipeline.repository.stage.DurableFile;
 import io.tidemark.pipeline.repository.stage.SmallFile;
 import io.tidemark.pipeline.restore.directory.DirectoryTree;
-import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.request.ServerSetting;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -12,7 +14,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import static java.util.Objects.requireNonNull;
 
 /**
  * Settings that keep clients and background workers from using a restored server before it is right. They are in a file that
@@ -39,7 +40,7 @@ public enum Gate {
     /** The options of a connection with which a superuser gets in. */
     public static final String PASS = "-c session_preload_libraries= -c local_preload_libraries=";
 
-    private static final String INCLUDE = "include_if_exists = '" + RestoredPaths.GATE + "'";
+    private static final String INCLUDE = "include_if_exists = '" + UnfinishedRestore.GATE + "'";
 
     @SuppressWarnings("ImmutableEnumChecker") // Stream.toList cannot be changed
     private final List<String> lines;
@@ -51,8 +52,10 @@ public enum Gate {
     /** Each session must preload a library whose name is the reason, and which does not exist. A role or a database may have its own value for one of the two. */
     private static Stream<ServerSetting> refusingLogins() {
         return Stream.of("session_preload_libraries", "local_preload_libraries")
-                .map(name -> new ServerSetting(
-                        name, "this server stays closed until its restore has finished: run the same tidemark command again"));
+                .map(
+                        name -> new ServerSetting(
+                                name,
+                                "this server stays closed until its restore has finished: run the same tidemark command again"));
     }
 
     private static ServerSetting withoutSubscriptions() {
@@ -61,11 +64,11 @@ public enum Gate {
 
     /** Closes a server from its next start on, in place of any other gate. Blocks. */
     public void close(Path dataDirectory) throws IOException {
-        write(dataDirectory.resolve(RestoredPaths.GATE), String.join("\n", lines) + "\n");
+        write(dataDirectory.resolve(UnfinishedRestore.GATE), String.join("\n", lines) + "\n");
         AutoConfFile.change(dataDirectory, text -> without(text).stripTrailing() + "\n" + INCLUDE + "\n");
     }
 
-    /** Writes a file in {@link RestoredPaths#UNFINISHED}. After a crash or on a full disk, it has the old or the new content. Blocks. */
+    /** Writes a file in {@link UnfinishedRestore#DIRECTORY}. After a crash or on a full disk, it has the old or the new content. Blocks. */
     public static void write(Path file, String content) throws IOException {
         Path directory = requireNonNull(file.getParent());
         if (Files.notExists(directory)) {
@@ -81,12 +84,12 @@ public enum Gate {
     /** Takes any gate out of the configuration. Blocks. */
     public static void open(Path dataDirectory) throws IOException {
         AutoConfFile.change(dataDirectory, Gate::without);
-        Files.deleteIfExists(dataDirectory.resolve(RestoredPaths.GATE));
+        Files.deleteIfExists(dataDirectory.resolve(UnfinishedRestore.GATE));
     }
 
     /** Removes the gate and the record of its restore. Blocks. */
     public static void remove(Path dataDirectory) throws IOException {
-        Path directory = dataDirectory.resolve(RestoredPaths.UNFINISHED);
+        Path directory = dataDirectory.resolve(UnfinishedRestore.DIRECTORY);
         if (Files.exists(directory)) {
             open(dataDirectory);
             DirectoryTree.remove(directory);
@@ -95,7 +98,7 @@ public enum Gate {
     }
 
     public static boolean isClosed(Path dataDirectory) {
-        return Files.exists(dataDirectory.resolve(RestoredPaths.GATE));
+        return Files.exists(dataDirectory.resolve(UnfinishedRestore.GATE));
     }
 
     static boolean has(String line) {

@@ -5,6 +5,7 @@ import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.postgres.PostmasterPid;
 import io.tidemark.pipeline.postgres.RunningServer;
 import io.tidemark.pipeline.postgres.ShortProgram;
+import io.tidemark.pipeline.postgres.UnfinishedRestore;
 import io.tidemark.pipeline.postgres.wal.WalFileName;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.request.ServerSetting;
@@ -120,7 +121,7 @@ public record SummarizerSetting(List<ServerSetting> settings, List<String> notes
     /** The summarizer begins with the oldest segment. From there on, it must need no other timeline than the server's last one. A restore that has not opened the server still changes its settings. */
     private static boolean isSafe(Path dataDirectory) throws IOException {
         if (Files.exists(RestoredPaths.RECOVERY_SIGNAL.under(dataDirectory))
-                || Files.exists(dataDirectory.resolve(RestoredPaths.GATE))
+                || Files.exists(dataDirectory.resolve(UnfinishedRestore.GATE))
                 || PostmasterPid.ifReadable(dataDirectory)
                         .filter(PostmasterPid::isReady)
                         .isEmpty()) {

@@ -60,10 +60,14 @@ final class ClosedServer implements Corrections.Sessions {
                 superusers(server.data(), logins.postgres()).stream()
                         .map(role -> logins.login(() -> ConnectionSettings.of(
                                         Map.of(
-                                                "host", server.socketDirectory(),
-                                                "port", server.port(),
-                                                "user", role,
-                                                "options", Gate.PASS),
+                                                "host",
+                                                server.socketDirectory(),
+                                                "port",
+                                                server.port(),
+                                                "user",
+                                                role,
+                                                "options",
+                                                Gate.PASS),
                                         Map.of())
                                 .withoutConversion()))
                         .toList(),
@@ -73,11 +77,12 @@ final class ClosedServer implements Corrections.Sessions {
     /** The checkpoint at the end of recovery has brought the file up to date. Source: PostgreSQL 15 to 19, catalog/pg_authid.h. */
     private static List<String> superusers(Path data, int postgres) throws IOException {
         List<String> names = new ArrayList<>();
-        new LocalCatalogs(data.resolve("global"), PgControl.read(data).blockSize(), postgres).eachRow(PG_AUTHID, row -> {
-            if (row.limit() > CAN_LOGIN_AT && row.get(SUPERUSER_AT) != 0 && row.get(CAN_LOGIN_AT) != 0) {
-                CatalogRow.ofOther(row).ifPresent(role -> names.add(role.name()));
-            }
-        });
+        new LocalCatalogs(data.resolve("global"), PgControl.read(data).blockSize(), postgres)
+                .eachRow(PG_AUTHID, row -> {
+                    if (row.limit() > CAN_LOGIN_AT && row.get(SUPERUSER_AT) != 0 && row.get(CAN_LOGIN_AT) != 0) {
+                        CatalogRow.ofOther(row).ifPresent(role -> names.add(role.name()));
+                    }
+                });
         return names;
     }
 

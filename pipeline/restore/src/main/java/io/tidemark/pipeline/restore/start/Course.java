@@ -26,7 +26,10 @@ record Course(Path directory, Lsn redo, long walBytes, ExpectedEnd end) {
     /** Returns a course that may end anywhere on the plan's timelines. */
     Course toAnyEnd() {
         return new Course(
-                directory, redo, walBytes, new ExpectedEnd(redo, null, ExpectedEnd.Aim.END_OF_WAL, end.path(), end.size()));
+                directory,
+                redo,
+                walBytes,
+                new ExpectedEnd(redo, null, ExpectedEnd.Aim.END_OF_WAL, end.path(), end.size()));
     }
 
     JsonObject json() {

@@ -1,9 +1,5 @@
 package io.tidemark.pipeline.restore.start;
 
-import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.Set;
-
 import static io.tidemark.pipeline.base.control.Await.await;
 import static io.tidemark.pipeline.base.control.Await.within;
 import static java.util.Objects.requireNonNull;
@@ -18,11 +14,14 @@ import io.tidemark.pipeline.postgres.wal.encoding.ServerEncoding;
 import io.tidemark.pipeline.restore.plan.LostState;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;

@@ -1,7 +1,5 @@
 package io.tidemark.pipeline.restore.start;
 
-import io.tidemark.pipeline.restore.server.Gate;
-
 import static io.tidemark.pipeline.base.control.Await.await;
 import static io.tidemark.pipeline.base.control.Await.awaitCleanUp;
 import static java.util.Objects.requireNonNull;
@@ -15,6 +13,7 @@ import io.tidemark.pipeline.postgres.PostgresConnection;
 import io.tidemark.pipeline.postgres.QueryResult;
 import io.tidemark.pipeline.postgres.SessionMode;
 import io.tidemark.pipeline.postgres.conninfo.Conninfo;
+import io.tidemark.pipeline.restore.server.Gate;
 import io.tidemark.pipeline.restore.start.ServerStart.Access;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,8 +50,12 @@ record Logins(ServerProcess server, Access access, int postgres) {
     /** Returns the same for a server that is closed. Only a superuser gets in. */
     List<DatabaseTrial.Login> pastTheGate() {
         return connections()
-                .map(connection -> login(() ->
-                        settings(connection, Map.of("options", Gate.PASS + (postgres < LOGIN_TRIGGERS_SINCE ? "" : WITHOUT_TRIGGERS))).withoutConversion()))
+                .map(connection -> login(() -> settings(
+                                connection,
+                                Map.of(
+                                        "options",
+                                        Gate.PASS + (postgres < LOGIN_TRIGGERS_SINCE ? "" : WITHOUT_TRIGGERS)))
+                        .withoutConversion()))
                 .toList();
     }
 

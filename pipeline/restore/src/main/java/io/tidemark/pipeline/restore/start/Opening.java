@@ -6,10 +6,12 @@ import io.tidemark.pipeline.base.failure.PostgresFailed;
 import io.tidemark.pipeline.base.failure.SystemWords;
 import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.base.host.ShellWord;
+import io.tidemark.pipeline.postgres.UnfinishedRestore;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.opening.Corrections;
 import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.server.Gate;
+import io.tidemark.pipeline.restore.start.ServerStart.Means;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,10 +19,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-
-import io.tidemark.pipeline.restore.start.ServerStart.Means;
-import io.tidemark.pipeline.restore.start.ServerStart.Outcome;
-import io.tidemark.pipeline.restore.start.ServerStart.Started;
 
 /** The step between a restore and its first client: it works off a {@link StartRecord}. After a failure the server stays closed. One use. Blocks. */
 final class Opening {
@@ -94,8 +92,8 @@ final class Opening {
             watch.awaitReady(server);
             return;
         }
-        String byHand = "To use the server as it is, remove " + record.directory().resolve(RestoredPaths.UNFINISHED)
-                + " before you start it";
+        String byHand = "To use the server as it is, remove "
+                + record.directory().resolve(UnfinishedRestore.DIRECTORY) + " before you start it";
         try {
             Recovered recovered = means.progress()
                     .during("replay", progress -> watch.follow(() -> server, any -> Optional.empty(), progress));
@@ -116,7 +114,8 @@ final class Opening {
     /** The recovered catalogs are a second source for the forecast. Without a superuser's login, the forecast stands alone. */
     private boolean findsWork(ServerProcess server) {
         try {
-            return !wanted.isEmpty() && corrections(ClosedServer.withOwnRules(logins(server))).areNeeded();
+            return !wanted.isEmpty()
+                    && corrections(ClosedServer.withOwnRules(logins(server))).areNeeded();
         } catch (ClosedServer.NoLogin refused) {
             return false;
         } catch (PostgresFailed doubt) {
@@ -142,7 +141,11 @@ final class Opening {
 
     private Corrections corrections(ClosedServer sessions) {
         return new Corrections(
-                record.directory(), wanted, sessions, record.databases(), next -> record = record.with(next).stored());
+                record.directory(),
+                wanted,
+                sessions,
+                record.databases(),
+                next -> record = record.with(next).stored());
     }
 
     Logins logins(ServerProcess server) {

@@ -34,7 +34,8 @@ record PrivateServer(ServerProcess process, Path socketDirectory) {
             }
             Path sockets = Files.createTempDirectory(PREFIX);
             Path rules = Files.writeString(sockets.resolve("pg_hba.conf"), "local all all trust\n");
-            return new PrivateServer(ServerProcess.launch(record.commands().inPrivate(sockets, rules), data, log), sockets);
+            return new PrivateServer(
+                    ServerProcess.launch(record.commands().inPrivate(sockets, rules), data, log), sockets);
         } catch (IOException e) {
             throw new PostgresFailed("no directory for a private socket can be made: " + SystemWords.of(e), e);
         }

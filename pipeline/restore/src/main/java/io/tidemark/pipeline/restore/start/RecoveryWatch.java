@@ -1,8 +1,5 @@
 package io.tidemark.pipeline.restore.start;
 
-import io.tidemark.pipeline.postgres.StandbySettings;
-import java.nio.ByteBuffer;
-
 import static io.tidemark.pipeline.base.control.Await.awaitDone;
 import static io.tidemark.pipeline.base.control.Await.within;
 
@@ -14,15 +11,16 @@ import io.tidemark.pipeline.base.failure.PostgresFailed;
 import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.postgres.DatabaseState;
 import io.tidemark.pipeline.postgres.PgControl;
+import io.tidemark.pipeline.postgres.StandbySettings;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -245,7 +243,8 @@ public final class RecoveryWatch {
         if (!low.isEmpty() && Files.exists(course.directory().resolve("recovery.signal"))) {
             PostgresFailed failure = failed(
                     server,
-                    "recovery cannot go on, because a setting is lower than it was on the origin (" + String.join(", ", low) + ")");
+                    "recovery cannot go on, because a setting is lower than it was on the origin ("
+                            + String.join(", ", low) + ")");
             server.stop();
             throw failure;
         }

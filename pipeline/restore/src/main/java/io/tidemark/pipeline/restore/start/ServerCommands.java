@@ -1,8 +1,7 @@
 package io.tidemark.pipeline.restore.start;
 
-import io.tidemark.pipeline.base.failure.PostgresFailed;
-
 import com.google.gson.JsonObject;
+import io.tidemark.pipeline.base.failure.PostgresFailed;
 import io.tidemark.pipeline.repository.catalog.text.JsonFields;
 import io.tidemark.pipeline.restore.config.DebianClusters;
 import io.tidemark.pipeline.restore.opening.DatabaseStates;
@@ -15,7 +14,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import static java.util.Objects.requireNonNull;
 
 /**
  * The command lines of a restored server, without the choices that a second run may change. Pure.

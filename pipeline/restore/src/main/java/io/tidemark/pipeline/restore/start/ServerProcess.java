@@ -1,11 +1,5 @@
 package io.tidemark.pipeline.restore.start;
 
-import io.tidemark.pipeline.postgres.ShortProgram;
-import java.util.ArrayList;
-import java.util.Map;
-
-import static io.tidemark.pipeline.base.control.Await.awaitDone;
-
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.base.failure.PostgresFailed;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
@@ -15,18 +9,20 @@ import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.base.host.OwnSession;
 import io.tidemark.pipeline.postgres.PostmasterPid;
 import io.tidemark.pipeline.postgres.RunningServer;
+import io.tidemark.pipeline.postgres.ShortProgram;
 import io.tidemark.sinks.local.FileOwner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Mono;
 
 /** A PostgreSQL server that this process has started. It goes on running when this process ends. Blocks. */
 public final class ServerProcess {
@@ -180,7 +176,8 @@ public final class ServerProcess {
         try {
             List<String> words = new ArrayList<>(command());
             words.addAll(1, List.of("-C", name));
-            return ShortProgram.answer(words, Map.of()).flatMap(answer -> answer.lines().reduce((earlier, last) -> last));
+            return ShortProgram.answer(words, Map.of())
+                    .flatMap(answer -> answer.lines().reduce((earlier, last) -> last));
         } catch (IOException notStarted) {
             return Optional.empty();
         }

@@ -1,53 +1,51 @@
 package io.tidemark.pipeline.restore.start;
 
+import static java.util.Objects.requireNonNull;
+
 import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.config.RepositorySettings;
 import io.tidemark.pipeline.base.event.HostTime;
-import io.tidemark.pipeline.base.failure.HintedMessage;
-import io.tidemark.pipeline.base.host.ShellWord;
-import io.tidemark.pipeline.restore.files.RestoredPaths;
-import io.tidemark.pipeline.restore.opening.Corrections;
-import io.tidemark.pipeline.restore.opening.DatabaseStates;
-import io.tidemark.pipeline.restore.opening.Forecast;
-import io.tidemark.pipeline.restore.server.Gate;
-import io.tidemark.pipeline.runtime.Site;
-import java.time.temporal.ChronoUnit;
-import java.util.EnumSet;
-import java.util.Objects;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
-import static java.util.Objects.requireNonNull;
-
-import io.tidemark.pipeline.restore.opening.Corrections.Kind;
 import io.tidemark.pipeline.base.event.Progress;
+import io.tidemark.pipeline.base.failure.HintedMessage;
 import io.tidemark.pipeline.base.failure.PostgresFailed;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.base.failure.SystemWords;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.base.hint.Message;
 import io.tidemark.pipeline.base.hint.OwnCommand;
+import io.tidemark.pipeline.base.host.ShellWord;
 import io.tidemark.pipeline.postgres.PostgresClient;
 import io.tidemark.pipeline.postgres.RunningServer;
+import io.tidemark.pipeline.postgres.UnfinishedRestore;
 import io.tidemark.pipeline.repository.json.Json;
 import io.tidemark.pipeline.restore.archiving.ArchiveProof;
 import io.tidemark.pipeline.restore.config.ConfigurationPlan;
-import io.tidemark.pipeline.restore.plan.PatroniSigns;
+import io.tidemark.pipeline.restore.opening.Corrections;
+import io.tidemark.pipeline.restore.opening.Corrections.Kind;
+import io.tidemark.pipeline.restore.opening.DatabaseStates;
+import io.tidemark.pipeline.restore.opening.Forecast;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.ServerSetting;
+import io.tidemark.pipeline.restore.server.Gate;
+import io.tidemark.pipeline.runtime.Site;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Scheduler;
 
@@ -113,7 +111,10 @@ public final class ServerStart {
     public record Means(Access access, ArchiveProof proof, Clock clock, Scheduler timer, Shown progress) {
         public static Means of(Site site, ClusterSettings cluster, Shown progress) {
             return new Means(
-                    new Access(site.postgres(), Objects.toString(cluster.connection(), ""), site.engine().environment()),
+                    new Access(
+                            site.postgres(),
+                            Objects.toString(cluster.connection(), ""),
+                            site.engine().environment()),
                     new ArchiveProof(
                             () -> site.configuration().repositories(List.of()).stream()
                                     .filter(RepositorySettings::required)
@@ -167,8 +168,8 @@ public final class ServerStart {
             List<String> usableDatabases,
             @Message List<String> notes,
             @Json.IfPresent ArchiveProof.@Nullable Archiving archiving,
- @Json.IfPresent @Nullable String start,
- @Json.IfPresent @Message @Nullable String resume) {}
+            @Json.IfPresent @Nullable String start,
+            @Json.IfPresent @Message @Nullable String resume) {}
 
     /** @param fault what the command ends with, after it has reported the start; null if all is well */
     public record Outcome(Started started, @Nullable PostgresFailed fault) {
@@ -191,7 +192,8 @@ public final class ServerStart {
         try {
             ServerProcess.requireUnprivileged();
             program = programs.server(postgres);
-            if (!plan.hasConfiguration() && ServerCommands.configuration(plan, command).isEmpty()) {
+            if (!plan.hasConfiguration()
+                    && ServerCommands.configuration(plan, command).isEmpty()) {
                 throw new UsageError(
                         "the backup has no postgresql.conf, and none is known for '" + plan.directory() + "'",
                         "add --with-config. Or restore without --start, and start the server with its configuration");
@@ -235,7 +237,8 @@ public final class ServerStart {
     public Optional<Integer> port(RestorePlan plan) {
         boolean isCopy = plan.request().destination().needsOtherPort()
                 && command.debian(plan.directory()).isEmpty();
-        return Optional.ofNullable(port).or(() -> isCopy ? Optional.of(ServerCommands.PORT_OF_COPIES) : Optional.empty());
+        return Optional.ofNullable(port)
+                .or(() -> isCopy ? Optional.of(ServerCommands.PORT_OF_COPIES) : Optional.empty());
     }
 
     private static void requireFree(int port) {
@@ -259,7 +262,8 @@ public final class ServerStart {
         List<String> notes = new ArrayList<>();
         if (obstacle != null && (forecast.found().isEmpty() || wishes.opensAtOnce()) && !isAskedFor()) {
             // The server may well run on another host, or in another container.
-            reasons.values().forEach(reason -> notes.add("not checked, because PostgreSQL cannot be run here: " + reason));
+            reasons.values()
+                    .forEach(reason -> notes.add("not checked, because PostgreSQL cannot be run here: " + reason));
             reasons = Map.of();
         }
         boolean promotes = destination.action() == Destination.Action.PROMOTE;
@@ -269,6 +273,7 @@ public final class ServerStart {
         record = new StartRecord(
                 new StartRecord.Order(
                         StartRecord.digest(wishes.typed()),
+                        promotes ? again() : resume(),
                         wishes.clock().instant().truncatedTo(ChronoUnit.SECONDS),
                         destination.lineage(),
                         destination.action(),
@@ -284,7 +289,8 @@ public final class ServerStart {
         if (promotes) {
             record.stored().close(reasons.isEmpty() ? Gate.LOGINS : Gate.LOGINS_AND_WORKERS);
             if (!isAskedFor()) {
-                notes.add("the restore runs the recovery itself, and checks the server before any client comes: " + because);
+                notes.add("the restore runs the recovery itself, and checks the server before any client comes: "
+                        + because);
             }
         } else if (!reasons.isEmpty()) {
             record.stored().close(Gate.WRITES);
@@ -306,8 +312,14 @@ public final class ServerStart {
                 plan, wanted(plan.request().destination().lineage()), program == null ? null : program.getParent());
     }
 
+    private String again() {
+        return wishes.typed().canBeShown() ? wishes.typed().offer(List.of()) : "the same restore again";
+    }
+
     private String resume() {
-        return wishes.typed().offer(List.of(new OwnCommand.Option("--action", "promote")));
+        return wishes.typed().canBeShown()
+                ? wishes.typed().offer(List.of(new OwnCommand.Option("--action", "promote")))
+                : again() + " with --action promote";
     }
 
     /**
@@ -355,7 +367,8 @@ public final class ServerStart {
         if (commands.program() == null || programs.chosen() != null) {
             commands = commands.with(programs.server(commands.postgres()));
         }
-        String note = "this run has only finished the restore of " + HostTime.seconds(earlier.restore().time());
+        String note = "this run has only finished the restore of "
+                + HostTime.seconds(earlier.restore().time());
         return Optional.of(open(earlier.with(commands), means, List.of(note)));
     }
 
@@ -363,10 +376,11 @@ public final class ServerStart {
         if (obstacle != null && !closed.needed().isEmpty()) {
             throw new PostgresFailed(
                     "the files are restored, but the server stays closed to clients, because it cannot be checked: "
-                            + HintedMessage.read(String.valueOf(obstacle.getMessage())).text(),
+                            + HintedMessage.read(String.valueOf(obstacle.getMessage()))
+                                    .text(),
                     obstacle.hint().map(remedy -> remedy + ". ").orElse("")
                             + "Then run the same command again. To use the server unchecked, remove "
-                            + closed.directory().resolve(RestoredPaths.UNFINISHED),
+                            + closed.directory().resolve(UnfinishedRestore.DIRECTORY),
                     obstacle);
         }
         Opening opening = new Opening(closed, wanted(closed.restore().lineage()), launch(closed), means);
@@ -379,12 +393,14 @@ public final class ServerStart {
             notes.add("to connect the copy to production again: psql -p "
                     + server.map(ServerProcess::port).orElse("PORT") + " -d postgres -f " + ShellWord.of(script));
         }
-        ServerTrial trial = new ServerTrial(done, requireNonNull(done.recovered()), output(done, server.isPresent()), notes);
+        ServerTrial trial =
+                new ServerTrial(done, requireNonNull(done.recovered()), output(done, server.isPresent()), notes);
         try {
             return server.map(running -> trial.running(opening.logins(running), means.proof(), null))
                     .orElseGet(trial::stopped);
         } finally {
-            if (done.databases().unchecked().isEmpty() && !Thread.currentThread().isInterrupted()) {
+            if (done.databases().unchecked().isEmpty()
+                    && !Thread.currentThread().isInterrupted()) {
                 done.remove();
             }
         }
@@ -398,8 +414,13 @@ public final class ServerStart {
                 means.access(),
                 closed.commands().postgres());
         Recovered recovered = means.progress()
-                .during("replay", progress -> new RecoveryWatch(closed.course(), means.clock(), means.timer())
-                        .follow(logins::server, server -> server.isReady() ? logins.paused() : Optional.empty(), progress));
+                .during(
+                        "replay",
+                        progress -> new RecoveryWatch(closed.course(), means.clock(), means.timer())
+                                .follow(
+                                        logins::server,
+                                        server -> server.isReady() ? logins.paused() : Optional.empty(),
+                                        progress));
         return new ServerTrial(closed, recovered, output(closed, /* isRunning= */ true), List.of())
                 .running(logins, means.proof(), closed.needed().isEmpty() ? null : resume());
     }

@@ -1,11 +1,15 @@
 package io.tidemark.pipeline.restore.start;
 
+import static java.util.Objects.requireNonNull;
+
 import io.tidemark.pipeline.base.event.Plural;
 import io.tidemark.pipeline.base.failure.PostgresFailed;
 import io.tidemark.pipeline.restore.archiving.ArchiveProof;
 import io.tidemark.pipeline.restore.opening.DatabaseStates;
 import io.tidemark.pipeline.restore.plan.LostState;
 import io.tidemark.pipeline.restore.request.Destination;
+import io.tidemark.pipeline.restore.start.ServerStart.Outcome;
+import io.tidemark.pipeline.restore.start.ServerStart.Started;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -16,11 +20,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import static java.util.Objects.requireNonNull;
-
-import io.tidemark.pipeline.restore.start.ServerStart.Means;
-import io.tidemark.pipeline.restore.start.ServerStart.Outcome;
-import io.tidemark.pipeline.restore.start.ServerStart.Started;
 
 /**
  * Tries the databases and the archiving of a server that has reached its target, and makes the result of the start. Blocks.
@@ -34,7 +33,16 @@ record ServerTrial(StartRecord record, Recovered recovered, Path output, List<St
     Outcome stopped() {
         requireUsable(Map.of(), "is stopped", notes, null);
         return new Outcome(
-                new Started(recovered, null, output, List.of(), notes, null, record.commands().shown(), null), null);
+                new Started(
+                        recovered,
+                        null,
+                        output,
+                        List.of(),
+                        notes,
+                        null,
+                        record.commands().shown(),
+                        null),
+                null);
     }
 
     /** @param resume the command that ends a pause; null if SQL does */
@@ -45,7 +53,9 @@ record ServerTrial(StartRecord record, Recovered recovered, Path output, List<St
         }
         int port = Integer.parseInt(logins.server().port());
         DatabaseTrial.Subject subject = new DatabaseTrial.Subject(
-                record.directory(), record.databases().emptied(), record.restore().libraries());
+                record.directory(),
+                record.databases().emptied(),
+                record.restore().libraries());
         DatabaseTrial.Outcome tried =
                 new DatabaseTrial(subject, logins.all(), DatabaseTrial.Purpose.SERVICE).run(logins.firstDatabases());
         List<String> all = Stream.concat(notes.stream(), tried.notes().stream()).toList();
@@ -53,7 +63,11 @@ record ServerTrial(StartRecord record, Recovered recovered, Path output, List<St
                 ? proof.of(record.directory(), recovered.timeline(), logins.failures())
                 : null;
         boolean mayNotArchive = archiving != null && archiving.state() != ArchiveProof.State.WORKS;
-        requireUsable(tried.unusable(), "runs on port " + port, all, mayNotArchive ? requireNonNull(archiving).text() : null);
+        requireUsable(
+                tried.unusable(),
+                "runs on port " + port,
+                all,
+                mayNotArchive ? requireNonNull(archiving).text() : null);
         return new Outcome(
                 new Started(recovered, port, output, tried.usable(), all, archiving, null, resume),
                 mayNotArchive && record.restore().mustArchive() && recovered.timeline() != null
@@ -64,10 +78,13 @@ record ServerTrial(StartRecord record, Recovered recovered, Path output, List<St
                         : null);
     }
 
-    private void requireUsable(Map<String, String> failing, String state, List<String> known, @Nullable String warning) {
+    private void requireUsable(
+            Map<String, String> failing, String state, List<String> known, @Nullable String warning) {
         SortedMap<String, String> unusable = new TreeMap<>(failing);
-        Collection<DatabaseStates.Unchecked> closed = record.databases().unchecked().values();
-        closed.forEach(one -> unusable.put(one.name(), "it allows no connections, because it could not be checked: " + one.why()));
+        Collection<DatabaseStates.Unchecked> closed =
+                record.databases().unchecked().values();
+        closed.forEach(one ->
+                unusable.put(one.name(), "it allows no connections, because it could not be checked: " + one.why()));
         if (unusable.isEmpty()) {
             return;
         }

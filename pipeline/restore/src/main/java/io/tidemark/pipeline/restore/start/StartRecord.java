@@ -2,17 +2,19 @@ package io.tidemark.pipeline.restore.start;
 
 import com.google.gson.JsonObject;
 import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.pipeline.base.event.HostTime;
 import io.tidemark.pipeline.base.failure.StoreFailed;
 import io.tidemark.pipeline.base.failure.SystemWords;
 import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.base.hint.OwnCommand;
 import io.tidemark.pipeline.postgres.PgControl;
+import io.tidemark.pipeline.postgres.UnfinishedRestore;
 import io.tidemark.pipeline.repository.catalog.text.JsonFields;
 import io.tidemark.pipeline.repository.catalog.text.UtcTime;
 import io.tidemark.pipeline.repository.stage.DigestStage;
-import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.opening.Corrections;
 import io.tidemark.pipeline.restore.opening.DatabaseStates;
+import io.tidemark.pipeline.restore.plan.LostState;
 import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.server.Gate;
 import java.io.IOException;
@@ -41,18 +43,18 @@ record StartRecord(
         Set<Corrections.Kind> needed,
         @Nullable Recovered recovered,
         DatabaseStates databases) {
-    private static final String FILE = RestoredPaths.UNFINISHED + "/pgsql_tmp.json";
-
     /**
      * What the restore was asked for.
      *
      * @param command a digest of the command that the user has typed
+     * @param next words for the command that finishes it
      * @param action what the server does at its target if the user starts it
      * @param mustArchive whether the command fails if the server does not archive
      * @param libraries those that the origin has preloaded, and that this server should load too
      */
     record Order(
             String command,
+            String next,
             Instant time,
             Destination.Lineage lineage,
             Destination.Action action,
@@ -92,8 +94,8 @@ record StartRecord(
     /** Makes this record durable, and returns it. */
     StartRecord stored() {
         JsonObject json = new JsonObject();
-        json.addProperty("what", "this restore has not finished: run the same tidemark command again");
         json.addProperty("command", restore.command());
+        json.addProperty("next", restore.next());
         json.addProperty("time", UtcTime.format(restore.time()));
         json.addProperty("lineage", restore.lineage().name());
         json.addProperty("action", restore.action().name());
@@ -109,8 +111,27 @@ record StartRecord(
             json.addProperty("millis", recovered.millis());
         }
         json.add("databases", databases.json());
-        change(data -> Gate.write(data.resolve(FILE), json + "\n"));
+        change(data -> {
+            Gate.write(data.resolve(UnfinishedRestore.RECORD), json + "\n");
+            Gate.write(data.resolve(UnfinishedRestore.ADVICE), whatIsClosed() + "\nrun " + restore.next() + "\n");
+        });
         return this;
+    }
+
+    private String whatIsClosed() {
+        String unfinished = "the restore of " + HostTime.seconds(restore.time()) + " has not finished, so ";
+        if (!databases.unchecked().isEmpty()) {
+            return unfinished + "these databases allow no connections: "
+                    + LostState.named(databases.unchecked().values().stream()
+                                    .map(DatabaseStates.Unchecked::name)
+                                    .sorted()
+                                    .toList())
+                            .replace('\n', ' ');
+        }
+        return unfinished
+                + (restore.action() == Destination.Action.PROMOTE
+                        ? "the server refuses logins"
+                        : "the server is read-only");
     }
 
     void close(Gate gate) {
@@ -147,10 +168,13 @@ record StartRecord(
             return Optional.empty();
         }
         try {
-            JsonFields json = JsonFields.parse(FILE, ByteBuffer.wrap(WholeFile.SETTINGS.bytes(directory.resolve(FILE))));
+            JsonFields json = JsonFields.parse(
+                    UnfinishedRestore.RECORD,
+                    ByteBuffer.wrap(WholeFile.SETTINGS.bytes(directory.resolve(UnfinishedRestore.RECORD))));
             return Optional.of(new StartRecord(
                     new Order(
                             json.text("command"),
+                            json.text("next"),
                             json.time("time"),
                             json.parsed("lineage", Destination.Lineage::valueOf),
                             json.parsed("action", Destination.Action::valueOf),

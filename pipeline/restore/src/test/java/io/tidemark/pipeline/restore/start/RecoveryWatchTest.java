@@ -6,12 +6,15 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.base.event.Progress;
+import io.tidemark.pipeline.postgres.wal.WalFixtures;
 import io.tidemark.pipeline.repository.catalog.timeline.TimelinePath;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Clock;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.scheduler.Schedulers;
@@ -21,17 +24,20 @@ final class RecoveryWatchTest {
             new TimelinePath(List.of(new TimelinePath.Leg(TimelineId.of(1), Lsn.INVALID, null)));
 
     @Test
-    void pauseForALowSetting_isNoticed_whileClientsFillTheLog(@TempDir Path data) throws IOException {
+    void pauseForALowSetting_isNoticed_withoutTheLog(@TempDir Path data) throws IOException {
         Process postmaster =
                 new ProcessBuilder("sleep", "60").directory(data.toFile()).start();
         try {
             Files.writeString(data.resolve("postmaster.pid"), postmaster.pid() + "\n");
             Path log = Files.createFile(data.resolve("server.log"));
             ServerProcess server = ServerProcess.running(List.of(), data, log);
-            Files.writeString(
-                    log,
-                    "WARNING:  hot standby is not possible because of insufficient parameter settings\n"
-                            + "FATAL:  the database system is starting up\n".repeat(100_000));
+            Path program = Files.writeString(
+                    data.resolve("postgres"), "#!/bin/sh\ncase $2 in hot_standby) echo on ;; *) echo 1 ;; esac\n");
+            Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
+            Files.writeString(data.resolve("postmaster.opts"), program + " \"-D\" \"" + data + "\"\n");
+            Files.write(
+                    Files.createDirectory(data.resolve("global")).resolve("pg_control"), WalFixtures.clusterControl());
+            Files.createFile(data.resolve("recovery.signal"));
             Lsn end = Lsn.parse("0/3000100");
             Course course = new Course(
                     data,
@@ -40,13 +46,8 @@ final class RecoveryWatchTest {
                     new ExpectedEnd(end, end, ExpectedEnd.Aim.TARGET, PATH, WalSegmentSize.DEFAULT));
 
             assertThatThrownBy(() -> new RecoveryWatch(course, Clock.systemUTC(), Schedulers.boundedElastic())
-                            .follow(
-                                    () -> server,
-                                    waiting -> {
-                                        throw new AssertionError("the watch goes on waiting");
-                                    },
-                                    Progress.silent()))
-                    .hasMessageContaining("a setting is lower than it was on the origin");
+                            .follow(() -> server, waiting -> Optional.empty(), Progress.silent()))
+                    .hasMessageContaining("a setting is lower than it was on the origin (max_connections needs 100");
         } finally {
             postmaster.destroyForcibly();
         }

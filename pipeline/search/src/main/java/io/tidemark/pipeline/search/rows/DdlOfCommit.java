@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.search.rows;
 
-import java.util.Map;
 import static io.tidemark.pipeline.base.control.Await.awaitDone;
 import static io.tidemark.pipeline.base.control.Await.awaitEach;
 
@@ -15,6 +14,7 @@ import io.tidemark.pipeline.search.names.Inheritance;
 import io.tidemark.pipeline.search.names.NameSources.Stretch;
 import io.tidemark.pipeline.search.names.TableNames;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;

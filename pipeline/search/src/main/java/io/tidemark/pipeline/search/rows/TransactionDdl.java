@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.search.rows;
 
-import java.util.Set;
 import io.tidemark.pipeline.search.names.Ddl;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**

@@ -1,0 +1,36 @@
+package io.tidemark.pipeline.postgres;
+
+import io.tidemark.pipeline.base.file.WholeFile;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * The files that a data directory has until its restore has finished with the server. {@code pg_basebackup} leaves out all names with their prefix, and
+ * {@code pg_rewind} those within a directory.
+ */
+public final class UnfinishedRestore {
+    public static final String DIRECTORY = "pgsql_tmp.tidemark";
+
+    /** The settings that keep the server closed. */
+    public static final String GATE = DIRECTORY + "/pgsql_tmp.conf";
+
+    /** What remains to be done, for the next run. */
+    public static final String RECORD = DIRECTORY + "/pgsql_tmp.json";
+
+    /** The same for people: one line says what is closed, and the next one which command goes on. */
+    public static final String ADVICE = DIRECTORY + "/pgsql_tmp.txt";
+
+    private UnfinishedRestore() {}
+
+    /** Returns the text of {@link #ADVICE}; empty if no restore is unfinished. Blocks. */
+    public static Optional<String> in(Path dataDirectory) throws IOException {
+        try {
+            return Optional.of(WholeFile.SMALL.utf8(dataDirectory.resolve(ADVICE)))
+                    .filter(text -> !text.isBlank());
+        } catch (NoSuchFileException finished) {
+            return Optional.empty();
+        }
+    }
+}
