@@ -1,5 +1,7 @@
 package io.tidemark.it.restore;
 
+import io.tidemark.pipeline.postgres.PgControl;
+
 import static io.tidemark.it.cluster.Cluster.execute;
 import static io.tidemark.it.cluster.Cluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -149,6 +151,20 @@ final class FirstClientTest {
         }
     }
 
+    @Test
+    void closedDatabaseThatIsDropped_isNoLongerMissed() throws Exception {
+        inOrigin("CREATE EXTENSION dblink", "CREATE DATABASE abroad TEMPLATE template0", "UPDATE pg_database SET datctype = 'xx_XX.UTF-8' WHERE datname = 'abroad'");
+        cluster.backup(origin);
+        cluster.fails(7, "restore", started());
+        try (Connection session = copy.connect()) {
+            execute(session, "DROP DATABASE abroad");
+        }
+
+        cluster.run("restore", started());
+
+        assertThat(copy.dataDirectory().resolve("pgsql_tmp.tidemark")).doesNotExist();
+    }
+
     /** Returns the copy's {@code postgresql.auto.conf}, from which the cause of the failure is removed. */
     private Path failFirstStart() throws SQLException, IOException {
         inOrigin("ALTER SYSTEM SET session_preload_libraries = 'plpgsql'", "ALTER SYSTEM SET lc_time = 'POSIX'");
@@ -272,7 +288,8 @@ final class FirstClientTest {
             if (copy.isRunning()) {
                 Cluster.kill(copy);
             }
-            if (Files.exists(data.resolve("recovery.signal"))) {
+            // Until its last checkpoint, PostgreSQL itself cannot go on with a recovery whose signal file is gone.
+            if (PgControl.read(data).latestTimeline().number() == 1) {
                 continue;
             }
             copy.start();

@@ -146,7 +146,7 @@ public final class Cluster {
                 Restored done =
                         restore.run(planned, new ProgressEvents(events), other -> events.next(answers.shown(other)));
                 List<Note> corrected = Note.Kind.SERVER.of(
-                        restore.finish(done.plan(), ServerStart.Means.of(site, settings, ServerStart.Shown.NOT))
+                        restore.runServer(done.plan(), ServerStart.Means.of(site, settings, ServerStart.Shown.NOT))
                                 .map(outcome -> outcome.started().notes())
                                 .orElse(List.of()));
                 String start = new StartCommand(

@@ -25,7 +25,7 @@ public final class UnfinishedRestore {
     private UnfinishedRestore() {}
 
     /** Returns the text of {@link #ADVICE}; empty if no restore is unfinished. Blocks. */
-    public static Optional<String> in(Path dataDirectory) throws IOException {
+    public static Optional<String> readAdvice(Path dataDirectory) throws IOException {
         try {
             return Optional.of(WholeFile.SMALL.utf8(dataDirectory.resolve(ADVICE)))
                     .filter(text -> !text.isBlank());

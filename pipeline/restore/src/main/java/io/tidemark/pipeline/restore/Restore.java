@@ -187,15 +187,12 @@ public final class Restore implements AutoCloseable {
             instant.release(requireNonNull(claimed.get()));
             throw failure;
         }
-        if (order.takesOver()) {
-            new OldHost(done.plan()).requireStillSilent();
-        }
         filler = instant.mount(done.plan()).orElse(null);
         return done.with(SERVER.of(notes));
     }
 
     /** Runs the server after {@link #run}, if the order asks for that or if something may have to be corrected. Until then, such a server is closed. */
-    public Optional<ServerStart.Outcome> finish(RestorePlan restored, ServerStart.Means means) {
+    public Optional<ServerStart.Outcome> runServer(RestorePlan restored, ServerStart.Means means) {
         return Optional.ofNullable(order.start()).flatMap(start -> start.run(restored, means));
     }
 
@@ -248,8 +245,12 @@ public final class Restore implements AutoCloseable {
                 .with(SERVER.of(created));
     }
 
+    /** From here on, a second run only finishes with the server, so each guard must have passed. */
     private List<String> closeServer(RestorePlan plan) {
-        return order.start() == null ? List.of() : order.start().close(plan);
+        if (order.takesOver()) {
+            new OldHost(plan).requireStillSilent();
+        }
+        return order.start() == null ? List.of() : order.start().blockClients(plan);
     }
 
     /** A copy may come from a repository that this host can only read. */

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.cli.restore;
 
+import io.tidemark.pipeline.restore.start.ServerStart.Started;
+
 import static io.tidemark.pipeline.base.control.Await.awaitDone;
 import static java.util.Objects.requireNonNull;
 
@@ -243,7 +245,7 @@ public final class RestoreCommand implements Verb, GroupedOptions {
 
     private boolean finishesEarlierStart(CommandContext context, RestoreOrder order) {
         ServerStart.Outcome outcome = Optional.ofNullable(order.start())
-                .flatMap(start -> start.finish(order.request().destination(), StartOptions.means(context)))
+                .flatMap(start -> start.finishEarlierRun(order.request().destination(), StartOptions.means(context)))
                 .orElse(null);
         if (outcome == null) {
             return false;
@@ -376,7 +378,7 @@ public final class RestoreCommand implements Verb, GroupedOptions {
 
         replaying = Gate.isClosed(done.plan().directory());
         ServerStart.Outcome outcome =
-                restore.finish(done.plan(), StartOptions.means(context)).orElse(null);
+                restore.runServer(done.plan(), StartOptions.means(context)).orElse(null);
         ServerStart.Started started = outcome == null ? null : outcome.started();
         String command = startCommand().of(done.plan());
         Output report = context.console().report(Weight.GOOD);

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.postgres.pgwal;
 
+
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param givenUp the last segment that a person has given up since the last backup on this host; null for none
  * @param promotion the call of archive-get that holds a standby; null for none
  * @param protection whether pg_tde encrypts the WAL
- * @param unfinishedRestore as {@link UnfinishedRestore#in} returns it; null for none
+ * @param unfinishedRestore as {@link UnfinishedRestore#readAdvice} returns it; null for none
  */
 public record WalDirectory(
         WaitingWal waiting,
@@ -109,7 +110,7 @@ public record WalDirectory(
                         ? new PromotionFiles(dataDirectory).waiting().orElse(null)
                         : null,
                 WalProtection.of(dataDirectory),
-                UnfinishedRestore.in(dataDirectory).orElse(null));
+                UnfinishedRestore.readAdvice(dataDirectory).orElse(null));
     }
 
     /** Returns up to where the server takes its WAL for archived; null if that is not known. */

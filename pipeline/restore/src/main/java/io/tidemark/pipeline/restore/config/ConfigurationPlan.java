@@ -79,7 +79,7 @@ public record ConfigurationPlan(
      *
      * @param inData replace those of the restored backup, unless this plan has adapted them
      */
-    public ConfigurationPlan over(SortedMap<Path, Member> inData, String autoConf) {
+    public ConfigurationPlan withNewerFiles(SortedMap<Path, Member> inData, String autoConf) {
         SortedMap<Path, Member> all = new TreeMap<>(inData);
         files.forEach((path, file) -> all.merge(
                 path,

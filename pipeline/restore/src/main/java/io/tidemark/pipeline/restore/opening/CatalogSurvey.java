@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** Decides a {@link Forecast}: first from the catalogs of the backup, then from what the WAL may change in them. One use. Blocks. */
+/** Decides a {@link NeededCorrections}: first from the catalogs of the backup, then from what the WAL may change in them. One use. Blocks. */
 final class CatalogSurvey {
     private static final long PG_FOREIGN_DATA_WRAPPER = 2328;
     private static final long PG_SUBSCRIPTION = 6100;
@@ -34,7 +34,7 @@ final class CatalogSurvey {
 
     /**
      * The catalogs of connections are empty so far, so their first row adds a page. The metadata may lack a record that continues in the next segment, so
-     * {@code pg_foreign_server} and {@code pg_replication_origin} are second witnesses.
+     * {@code pg_foreign_server} and {@code pg_replication_origin} are watched too.
      */
     private final Set<Long> filesOfConnections = new HashSet<>(Set.of(1417L, 6000L));
 
@@ -58,7 +58,7 @@ final class CatalogSurvey {
     /** @param emptied the OIDs of the databases that come back without their data */
     void readShared(LocalCatalogs global, Set<Long> emptied) throws IOException {
         readConnections(global, PG_SUBSCRIPTION, "the copy may have subscriptions");
-        if (isSought(Kind.INDEXES)) {
+        if (isSought(Kind.COLLATIONS)) {
             global.eachRow(
                     NamingCatalog.DATABASE.table(),
                     row -> StoredCollation.ofDatabase(row)
@@ -69,7 +69,7 @@ final class CatalogSurvey {
 
     void readDatabase(LocalCatalogs database) throws IOException {
         readConnections(database, PG_FOREIGN_DATA_WRAPPER, "the copy may have dblink or a foreign data wrapper");
-        if (!isSought(Kind.INDEXES)) {
+        if (!isSought(Kind.COLLATIONS)) {
             return;
         }
         Map<Long, StoredCollation> byOid = new HashMap<>();
@@ -105,20 +105,20 @@ final class CatalogSurvey {
     private void compare(StoredCollation collation, String words, Map<Kind, String> ifOther) {
         Set<String> here = versionsOfHost.apply(collation.library());
         if (here.isEmpty()) {
-            doubted.putIfAbsent(Kind.INDEXES, "this host's version of " + words + " is not known");
+            doubted.putIfAbsent(Kind.COLLATIONS, "this host's version of " + words + " is not known");
         } else if (!here.contains(collation.version())) {
-            ifOther.putIfAbsent(Kind.INDEXES, "this host has another version of " + words);
+            ifOther.putIfAbsent(Kind.COLLATIONS, "this host has another version of " + words);
         }
     }
 
     boolean needsTheWal() {
-        return isUndecided(Kind.DISCONNECT) || (isUndecided(Kind.INDEXES) && !mayUseMore);
+        return isUndecided(Kind.DISCONNECT) || (isUndecided(Kind.COLLATIONS) && !mayUseMore);
     }
 
     /** The facts may be those of many segments together. */
     boolean mayMatter(LogFacts facts) {
         return (isUndecided(Kind.DISCONNECT) && mayAddConnection(facts))
-                || (isUndecided(Kind.INDEXES) && !mayUseMore && mayUseCollation(facts));
+                || (isUndecided(Kind.COLLATIONS) && !mayUseMore && mayUseCollation(facts));
     }
 
     /** Takes the facts of one segment. */
@@ -156,10 +156,10 @@ final class CatalogSurvey {
         asked.forEach(kind -> doubted.putIfAbsent(kind, reason));
     }
 
-    Forecast result() {
-        if (mayUseMore && isUndecided(Kind.INDEXES)) {
+    NeededCorrections result() {
+        if (mayUseMore && isUndecided(Kind.COLLATIONS)) {
             known.values().forEach(one -> compare(one, "collation " + one.name() + ", which the WAL may use", doubted));
         }
-        return new Forecast(found, doubted);
+        return new NeededCorrections(found, doubted);
     }
 }

@@ -56,7 +56,7 @@ public final class Corrections {
 
     public enum Kind {
         DISCONNECT,
-        INDEXES
+        COLLATIONS
     }
 
     /** A superuser's way past the gate. */
@@ -91,7 +91,7 @@ public final class Corrections {
         for (Database database : databases()) {
             if (database.allowsConnections() && !isFound.get()) {
                 var unused = sessions.in(database.name(), session -> {
-                    isFound.set((kinds.contains(Kind.INDEXES) && ChangedCollations.areIn(session))
+                    isFound.set((kinds.contains(Kind.COLLATIONS) && ChangedCollations.areIn(session))
                             || (kinds.contains(Kind.DISCONNECT)
                                     && !Disconnection.all(session).isEmpty()));
                     nameRemaining(session, database);
@@ -103,7 +103,13 @@ public final class Corrections {
 
     /** Leaves each database right, or closed. */
     public void run(Progress progress) {
-        for (Database database : databases()) {
+        List<Database> all = databases();
+        for (long dropped : states.unchecked().keySet()) {
+            if (all.stream().noneMatch(database -> database.oid() == dropped)) {
+                save(states.withUnchecked(dropped, null));
+            }
+        }
+        for (Database database : all) {
             long oid = database.oid();
             if (!database.allowsConnections()) {
                 if (!states.unchecked().containsKey(oid)) {
@@ -151,7 +157,7 @@ public final class Corrections {
             disconnect(session, database);
             nameRemaining(session, database);
         }
-        if (kinds.contains(Kind.INDEXES)) {
+        if (kinds.contains(Kind.COLLATIONS)) {
             new ChangedCollations(session, ServerEncoding.shown(database.name()), progress)
                     .correct(note -> save(states.withNote(note)));
         }
@@ -180,7 +186,7 @@ public final class Corrections {
         }
     }
 
-    /** The way back is durable first. It takes the cuts back in reverse order. */
+    /** Writes the script that connects again before it disconnects. The script has the statements in reverse order. */
     private void disconnect(PostgresConnection session, Database database) {
         List<Disconnection> all = Disconnection.all(session);
         if (all.isEmpty()) {

@@ -1,8 +1,8 @@
 /**
  * What must be corrected between recovery and the first client, and the SQL that does it.
- * Start with {@link io.tidemark.pipeline.restore.opening.Forecast}, which tells from the restored files and the WAL whether there is anything to do.
- * Flow: Forecast -> Corrections, in each database -> Disconnection for a copy, ChangedCollations for every server -> DatabaseStates.
- * Never starts a server: {@code start.ClosedServer} gives it its sessions.
+ * Start with {@link io.tidemark.pipeline.restore.opening.NeededCorrections}, which tells from the restored files and the WAL whether there is anything to do.
+ * Flow: NeededCorrections -> Corrections, in each database -> Disconnection for a copy, ChangedCollations for every server -> DatabaseStates.
+ * Never starts a server: {@code start.SuperuserSessions} gives it its sessions.
  */
 @NullMarked
 package io.tidemark.pipeline.restore.opening;

@@ -104,7 +104,7 @@ record NewestConfiguration(Draft draft, ManifestSurvey survey, Scheduler cpu) {
         notes.add("the configuration is the newest one, from " + source
                 + ". It differs from that of the restored backup in " + String.join(", ", differences) + "; "
                 + OldCluster.Consent.CONFIG_OF_BACKUP + " takes the older one");
-        return Optional.of(plan.over(
+        return Optional.of(plan.withNewerFiles(
                 newest.over(
                         own,
                         root,

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.restore.saved;
 
+import io.tidemark.pipeline.postgres.UnfinishedRestore;
+
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.base.failure.SystemWords;
 import io.tidemark.pipeline.base.failure.UsageError;
@@ -31,9 +33,12 @@ public record OldHost(RestorePlan plan) {
     /** A server that has archived so recently may only be between two segments. */
     private static final Duration RECENT = Duration.ofMinutes(10);
 
-    /** Returns whether the directory has a restore whose recovery has not ended. Fails if a server runs there. */
+    /** Returns whether the directory has a restore whose recovery has not ended. Fails if a server runs there, unless its restore only has to be finished. */
     public static boolean wasInterrupted(Path directory) {
         if (Files.isReadable(directory) && RunningServer.runsIn(directory)) {
+            if (Files.exists(directory.resolve(UnfinishedRestore.RECORD))) {
+                return false;
+            }
             throw new RefusedForSafety(
                     "a server runs in " + directory,
                     "if an interrupted --take-over has started it, its log says when the recovery has ended: go on with `tidemark setup --adopt`"

@@ -23,10 +23,10 @@ import java.util.stream.Stream;
  */
 public enum Gate {
     /** Refuses logins, and ends with a reload. */
-    LOGINS(refusingLogins()),
+    NO_LOGINS(refusingLogins()),
 
     /** Also starts no background worker, because these need no login. It ends with a restart. A hot standby would need the origin's number of workers. */
-    LOGINS_AND_WORKERS(Stream.concat(
+    NO_LOGINS_OR_WORKERS(Stream.concat(
             refusingLogins(),
             Stream.of(
                     withoutSubscriptions(),
@@ -35,7 +35,7 @@ public enum Gate {
                     new ServerSetting("autovacuum", "OFF")))),
 
     /** Admits readers, also after a promotion. It ends with a restart. */
-    WRITES(Stream.of(withoutSubscriptions(), new ServerSetting("default_transaction_read_only", "ON")));
+    READ_ONLY(Stream.of(withoutSubscriptions(), new ServerSetting("default_transaction_read_only", "ON")));
 
     /** The options of a connection with which a superuser gets in. */
     public static final String PASS = "-c session_preload_libraries= -c local_preload_libraries=";

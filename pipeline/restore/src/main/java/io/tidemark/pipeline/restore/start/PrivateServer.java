@@ -18,7 +18,7 @@ record PrivateServer(ServerProcess process, Path socketDirectory) {
     /** Goes on with a recovery that an interrupted run has begun. It stops any other server on the directory. */
     static PrivateServer start(StartRecord record, RecoveryWatch watch, Path log) {
         Path data = record.directory();
-        record.close(Gate.LOGINS_AND_WORKERS);
+        record.closeGate(Gate.NO_LOGINS_OR_WORKERS);
         try {
             if (RunningServer.runsIn(data)) {
                 ServerProcess earlier = ServerProcess.running(List.of(), data, log);

@@ -1,5 +1,8 @@
 package io.tidemark.pipeline.restore.start;
 
+import io.tidemark.pipeline.base.hint.ShownCommand;
+import io.tidemark.pipeline.repository.filling.FillingDirectory;
+
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.base.config.ClusterSettings;
@@ -23,7 +26,7 @@ import io.tidemark.pipeline.restore.config.ConfigurationPlan;
 import io.tidemark.pipeline.restore.opening.Corrections;
 import io.tidemark.pipeline.restore.opening.Corrections.Kind;
 import io.tidemark.pipeline.restore.opening.DatabaseStates;
-import io.tidemark.pipeline.restore.opening.Forecast;
+import io.tidemark.pipeline.restore.opening.NeededCorrections;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.ServerSetting;
@@ -50,7 +53,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * Sees to it that a restored server is closed until it is right. With {@code --start}, it also starts the server with its own configuration, and waits for
+ * Keeps clients out of a restored server until its corrections are done. With {@code --start}, it also starts the server with its own configuration, and waits for
  * its target. Without that, it runs the server only if something may have to be corrected.
  */
 public final class ServerStart {
@@ -253,14 +256,14 @@ public final class ServerStart {
     }
 
     /** Closes the server of a restore whose files are complete, unless it is proved that the server needs nothing. Returns what the user should know. */
-    public List<String> close(RestorePlan plan) {
+    public List<String> blockClients(RestorePlan plan) {
         Destination destination = plan.request().destination();
         Set<Kind> wanted = wanted(destination.lineage());
         // The catalogs of an instant recovery can be read only after the mount.
-        Forecast forecast = destination.instant() == null ? forecast(plan) : Forecast.ofDoubt(wanted);
-        Map<Kind, String> reasons = forecast.all();
+        NeededCorrections needed = destination.instant() == null ? neededBy(plan) : NeededCorrections.ofDoubt(wanted);
+        Map<Kind, String> reasons = needed.all();
         List<String> notes = new ArrayList<>();
-        if (obstacle != null && (forecast.found().isEmpty() || wishes.opensAtOnce()) && !isAskedFor()) {
+        if (obstacle != null && needed.found().isEmpty() && !isAskedFor()) {
             // The server may well run on another host, or in another container.
             reasons.values()
                     .forEach(reason -> notes.add("not checked, because PostgreSQL cannot be run here: " + reason));
@@ -287,13 +290,13 @@ public final class ServerStart {
                 DatabaseStates.atFirst(plan.databases().leftOut().keySet()));
         String because = String.join("; ", reasons.values());
         if (promotes) {
-            record.stored().close(reasons.isEmpty() ? Gate.LOGINS : Gate.LOGINS_AND_WORKERS);
+            record.stored().closeGate(reasons.isEmpty() ? Gate.NO_LOGINS : Gate.NO_LOGINS_OR_WORKERS);
             if (!isAskedFor()) {
                 notes.add("the restore runs the recovery itself, and checks the server before any client comes: "
                         + because);
             }
         } else if (!reasons.isEmpty()) {
-            record.stored().close(Gate.WRITES);
+            record.stored().closeGate(Gate.READ_ONLY);
             notes.add("the server cannot be corrected before its promotion: " + because
                     + ". Until then, indexes on text may miss rows, and dblink reaches other servers. It stays read-only until you run "
                     + resume());
@@ -303,12 +306,12 @@ public final class ServerStart {
 
     private Set<Kind> wanted(Destination.Lineage lineage) {
         Set<Kind> kinds = EnumSet.allOf(Kind.class);
-        kinds.removeIf(kind -> kind == Kind.INDEXES ? wishes.opensAtOnce() : lineage != Destination.Lineage.COPY);
+        kinds.removeIf(kind -> kind == Kind.COLLATIONS ? wishes.opensAtOnce() : lineage != Destination.Lineage.COPY);
         return kinds;
     }
 
-    private Forecast forecast(RestorePlan plan) {
-        return Forecast.of(
+    private NeededCorrections neededBy(RestorePlan plan) {
+        return NeededCorrections.of(
                 plan, wanted(plan.request().destination().lineage()), program == null ? null : program.getParent());
     }
 
@@ -333,10 +336,10 @@ public final class ServerStart {
         if (closed == null || (destination.action() != Destination.Action.PROMOTE && !isAskedFor())) {
             return Optional.empty();
         }
-        if (destination.instant() != null && forecast(plan).all().isEmpty()) {
+        if (destination.instant() != null && neededBy(plan).all().isEmpty()) {
             closed = closed.needing(Set.of());
             if (destination.action() == Destination.Action.PROMOTE) {
-                closed.stored().close(Gate.LOGINS);
+                closed.stored().closeGate(Gate.NO_LOGINS);
             } else {
                 closed.remove();
             }
@@ -344,32 +347,37 @@ public final class ServerStart {
         return Optional.of(
                 destination.action() == Destination.Action.PROMOTE
                         ? open(closed, means, List.of())
-                        : untilPaused(closed, means));
+                        : runOf(closed, means).untilPaused());
     }
 
     /**
      * Finishes an earlier run of the same command; empty if there is none. Over a server that is stopped, a restore in place begins anew instead, because its
      * target may be another one by now. Only the end of a pause goes on there too.
      */
-    public Optional<Outcome> finish(Destination destination, Means means) {
+    public Optional<Outcome> finishEarlierRun(Destination destination, Means means) {
         StartRecord earlier = StartRecord.in(destination.directory())
                 .filter(one -> !wishes.typed().words().isEmpty() && destination.action() == Destination.Action.PROMOTE)
-                .filter(one -> one.restore().command().equals(StartRecord.digest(wishes.typed())))
+                .filter(one -> one.order().command().equals(StartRecord.digest(wishes.typed())))
                 .filter(one -> destination.onto() == Destination.Onto.NOTHING
-                        || one.restore().action() != Destination.Action.PROMOTE
+                        || one.order().action() != Destination.Action.PROMOTE
                         || RunningServer.runsIn(one.directory()))
                 .orElse(null);
         if (earlier == null) {
             return Optional.empty();
         }
         ServerProcess.requireUnprivileged();
+        if (new FillingDirectory(earlier.directory()).exists() && !Files.isDirectory(earlier.directory().resolve("base"))) {
+            throw new RefusedForSafety(
+                    "the files of the instant recovery in '" + earlier.directory() + "' are not mounted",
+                    "run " + ShownCommand.of("filling", "--continue", earlier.directory()) + ", and then this command again");
+        }
         ServerCommands commands = earlier.commands();
         if (commands.program() == null || programs.chosen() != null) {
             commands = commands.with(programs.server(commands.postgres()));
         }
         String note = "this run has only finished the restore of "
-                + HostTime.seconds(earlier.restore().time());
-        return Optional.of(open(earlier.with(commands), means, List.of(note)));
+                + HostTime.seconds(earlier.order().time());
+        return Optional.of(open(earlier.with(commands).promoting(), means, List.of(note)));
     }
 
     private Outcome open(StartRecord closed, Means means, List<String> first) {
@@ -378,62 +386,22 @@ public final class ServerStart {
                     "the files are restored, but the server stays closed to clients, because it cannot be checked: "
                             + HintedMessage.read(String.valueOf(obstacle.getMessage()))
                                     .text(),
-                    obstacle.hint().map(remedy -> remedy + ". ").orElse("")
-                            + "Then run the same command again. To use the server unchecked, remove "
+                    (program == null
+                                    ? obstacle.hint().orElse("") + ". Then run the same command again"
+                                    : "restore again, with --with-config and --delta")
+                            + ". To use the server unchecked, remove "
                             + closed.directory().resolve(UnfinishedRestore.DIRECTORY),
                     obstacle);
         }
-        Opening opening = new Opening(closed, wanted(closed.restore().lineage()), launch(closed), means);
-        Optional<ServerProcess> server = opening.run();
-        StartRecord done = opening.record();
-        List<String> notes = new ArrayList<>(first);
-        notes.addAll(done.databases().notes());
-        Path script = done.directory().resolve(Corrections.SCRIPT);
-        if (done.restore().lineage() == Destination.Lineage.COPY && Files.exists(script)) {
-            notes.add("to connect the copy to production again: psql -p "
-                    + server.map(ServerProcess::port).orElse("PORT") + " -d postgres -f " + ShellWord.of(script));
-        }
-        ServerTrial trial =
-                new ServerTrial(done, requireNonNull(done.recovered()), output(done, server.isPresent()), notes);
-        try {
-            return server.map(running -> trial.running(opening.logins(running), means.proof(), null))
-                    .orElseGet(trial::stopped);
-        } finally {
-            if (done.databases().unchecked().isEmpty()
-                    && !Thread.currentThread().isInterrupted()) {
-                done.remove();
-            }
-        }
+        return runOf(closed, means).untilOpen(wanted(closed.order().lineage()), first);
     }
 
-    /** Nothing can be corrected in a server that is read-only. */
-    private Outcome untilPaused(StartRecord closed, Means means) {
-        Opening.Launch launch = launch(closed);
-        Logins logins = new Logins(
-                ServerProcess.launch(requireNonNull(launch.forClients()), closed.directory(), launch.log()),
-                means.access(),
-                closed.commands().postgres());
-        Recovered recovered = means.progress()
-                .during(
-                        "replay",
-                        progress -> new RecoveryWatch(closed.course(), means.clock(), means.timer())
-                                .follow(
-                                        logins::server,
-                                        server -> server.isReady() ? logins.paused() : Optional.empty(),
-                                        progress));
-        return new ServerTrial(closed, recovered, output(closed, /* isRunning= */ true), List.of())
-                .running(logins, means.proof(), closed.needed().isEmpty() ? null : resume());
-    }
-
-    private Opening.Launch launch(StartRecord closed) {
-        return new Opening.Launch(
-                stay == Stay.RUNNING ? closed.commands().forClients(port, log) : null,
-                log == null ? closed.directory().resolve("server.log") : log);
-    }
-
-    private Path output(StartRecord closed, boolean isRunning) {
-        return command.debianLog(closed.directory())
-                .filter(any -> isRunning && log == null)
-                .orElse(launch(closed).log());
+    private ServerRun runOf(StartRecord closed, Means means) {
+        Path file = log == null ? closed.directory().resolve("server.log") : log;
+        return new ServerRun(
+                closed,
+                new ServerPreparation.Launch(stay == Stay.RUNNING ? closed.commands().forClients(port, log) : null, file),
+                log == null ? command.debianLog(closed.directory()).orElse(file) : file,
+                means);
     }
 }

@@ -1,5 +1,11 @@
 package io.tidemark.pipeline.restore.start;
 
+import io.tidemark.pipeline.postgres.DatabaseState;
+import io.tidemark.pipeline.postgres.RunningServer;
+import io.tidemark.pipeline.repository.stage.SmallFile;
+
+import io.tidemark.pipeline.restore.files.RestoredPaths;
+
 import com.google.gson.JsonObject;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.base.event.HostTime;
@@ -37,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * @param recovered null until the server is known to have been promoted at its target
  */
 record StartRecord(
-        Order restore,
+        Order order,
         ServerCommands commands,
         Course course,
         Set<Corrections.Kind> needed,
@@ -76,31 +82,51 @@ record StartRecord(
     }
 
     StartRecord with(ServerCommands other) {
-        return new StartRecord(restore, other, course, needed, recovered, databases);
+        return new StartRecord(order, other, course, needed, recovered, databases);
     }
 
     StartRecord with(Recovered other) {
-        return new StartRecord(restore, commands, course, needed, other, databases);
+        return new StartRecord(order, commands, course, needed, other, databases);
     }
 
     StartRecord with(DatabaseStates other) {
-        return new StartRecord(restore, commands, course, needed, recovered, other);
+        return new StartRecord(order, commands, course, needed, recovered, other);
+    }
+
+    /** Returns the record for a run that ends a pause. If the server is promoted already, the user may have chosen another target for it. */
+    StartRecord promoting() {
+        if (order.action() == Destination.Action.PROMOTE) {
+            return this;
+        }
+        return new StartRecord(
+                        new Order(order.command(), order.next(), order.time(), order.lineage(), Destination.Action.PROMOTE, order.mustArchive(), order.libraries()),
+                        commands,
+                        Files.exists(RestoredPaths.RECOVERY_SIGNAL.under(directory())) ? course : course.toAnyEnd(),
+                        needed,
+                        recovered,
+                        databases)
+                .stored();
+    }
+
+    /** Returns whether the corrections are done, and the gate is open. */
+    boolean admitsClients() {
+        return recovered != null && needed.isEmpty() && !Gate.isClosed(directory());
     }
 
     StartRecord needing(Set<Corrections.Kind> other) {
-        return new StartRecord(restore, commands, course, Set.copyOf(other), recovered, databases);
+        return new StartRecord(order, commands, course, Set.copyOf(other), recovered, databases);
     }
 
     /** Makes this record durable, and returns it. */
     StartRecord stored() {
         JsonObject json = new JsonObject();
-        json.addProperty("command", restore.command());
-        json.addProperty("next", restore.next());
-        json.addProperty("time", UtcTime.format(restore.time()));
-        json.addProperty("lineage", restore.lineage().name());
-        json.addProperty("action", restore.action().name());
-        json.addProperty("mustArchive", restore.mustArchive() ? 1 : 0);
-        json.add("libraries", DatabaseStates.texts(restore.libraries()));
+        json.addProperty("command", order.command());
+        json.addProperty("next", order.next());
+        json.addProperty("time", UtcTime.format(order.time()));
+        json.addProperty("lineage", order.lineage().name());
+        json.addProperty("action", order.action().name());
+        json.addProperty("mustArchive", order.mustArchive() ? 1 : 0);
+        json.add("libraries", DatabaseStates.texts(order.libraries()));
         json.add("commands", commands.json());
         json.add("course", course.json());
         json.add("needed", DatabaseStates.texts(needed));
@@ -113,13 +139,13 @@ record StartRecord(
         json.add("databases", databases.json());
         change(data -> {
             Gate.write(data.resolve(UnfinishedRestore.RECORD), json + "\n");
-            Gate.write(data.resolve(UnfinishedRestore.ADVICE), whatIsClosed() + "\nrun " + restore.next() + "\n");
+            Gate.write(data.resolve(UnfinishedRestore.ADVICE), admitsClients() ? "" : whatIsClosed() + "\nrun " + order.next() + "\n");
         });
         return this;
     }
 
     private String whatIsClosed() {
-        String unfinished = "the restore of " + HostTime.seconds(restore.time()) + " has not finished, so ";
+        String unfinished = "the restore of " + HostTime.seconds(order.time()) + " has not finished, so ";
         if (!databases.unchecked().isEmpty()) {
             return unfinished + "these databases allow no connections: "
                     + LostState.named(databases.unchecked().values().stream()
@@ -129,16 +155,32 @@ record StartRecord(
                             .replace('\n', ' ');
         }
         return unfinished
-                + (restore.action() == Destination.Action.PROMOTE
+                + (order.action() == Destination.Action.PROMOTE
                         ? "the server refuses logins"
                         : "the server is read-only");
     }
 
-    void close(Gate gate) {
+    /**
+     * PostgreSQL removes {@code recovery.signal} before the checkpoint that ends its recovery. After a crash in between, it would go on in the old timeline,
+     * and past the target. Source: PostgreSQL 17, {@code StartupXLOG}.
+     */
+    void signalRecovery() {
+        change(data -> {
+            Path signal = RestoredPaths.RECOVERY_SIGNAL.under(data);
+            if (recovered == null
+                    && Files.notExists(signal)
+                    && !RunningServer.runsIn(data)
+                    && PgControl.read(data).state() == DatabaseState.IN_ARCHIVE_RECOVERY) {
+                SmallFile.create(signal, new byte[0], "rw-------");
+            }
+        });
+    }
+
+    void closeGate(Gate gate) {
         change(gate::close);
     }
 
-    void open() {
+    void openGate() {
         change(Gate::open);
     }
 

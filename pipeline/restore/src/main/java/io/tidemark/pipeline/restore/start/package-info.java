@@ -1,6 +1,6 @@
 /**
  * Starts PostgreSQL on a restored directory, follows its recovery, and proves that it has ended where the plan says.
- * Start with {@link io.tidemark.pipeline.restore.start.RecoveryWatch}; {@code ServerStart} closes a restored server, and {@code Opening} makes it right.
+ * Start with {@link io.tidemark.pipeline.restore.start.RecoveryWatch}; {@code ServerStart} closes a restored server, and {@code ServerPreparation} makes it right.
  * Flow: ServerPrograms -> ServerProcess -> RecoveryWatch -> the new timeline's history file -> ExpectedEnd -> Recovered -> DatabaseTrial.
  * {@code HostNeeds} says in the plan which locales and libraries this host lacks.
  * Never takes a server that runs for one that has reached its target, and never relies on the words of its log for that.

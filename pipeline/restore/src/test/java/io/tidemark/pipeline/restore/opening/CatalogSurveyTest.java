@@ -71,9 +71,9 @@ final class CatalogSurveyTest {
         return survey;
     }
 
-    private static String words(Forecast forecast) {
-        return "found " + new TreeSet<>(forecast.found().keySet()) + " doubted "
-                + new TreeSet<>(forecast.doubted().keySet());
+    private static String words(NeededCorrections forecast) {
+        return "found " + new TreeSet<>(needed.found().keySet()) + " doubted "
+                + new TreeSet<>(needed.doubted().keySet());
     }
 
     @ParameterizedTest
@@ -82,13 +82,13 @@ final class CatalogSurveyTest {
         c en_US en_US 2.36       | i de 153.14        | unused      | found [] doubted []
         c C.UTF-8 C.UTF-8        | c POSIX POSIX      | 2608        | found [] doubted []
         b C C C.UTF-8 1          | i de 153.120       | 3350        | found [] doubted []
-        c en_US en_US 2.28       | i de 153.120       | unused      | found [INDEXES] doubted []
-        c en_US.utf8 en_US.utf8  | i de 153.120       | unused      | found [INDEXES] doubted []
-        i C C de 153.14          | i de 153.120       | unused      | found [INDEXES] doubted []
-        c C C                    | i de 153.14        | 2608        | found [INDEXES] doubted []
-        c C C                    | i de               | 2610        | found [INDEXES] doubted []
-        c C C                    | c de_DE de_DE 2.31 | 3350        | found [INDEXES] doubted []
-        i C C de 153.120         | i de 153.120       | no programs | found [] doubted [INDEXES]
+        c en_US en_US 2.28       | i de 153.120       | unused      | found [COLLATIONS] doubted []
+        c en_US.utf8 en_US.utf8  | i de 153.120       | unused      | found [COLLATIONS] doubted []
+        i C C de 153.14          | i de 153.120       | unused      | found [COLLATIONS] doubted []
+        c C C                    | i de 153.14        | 2608        | found [COLLATIONS] doubted []
+        c C C                    | i de               | 2610        | found [COLLATIONS] doubted []
+        c C C                    | c de_DE de_DE 2.31 | 3350        | found [COLLATIONS] doubted []
+        i C C de 153.120         | i de 153.120       | no programs | found [] doubted [COLLATIONS]
         c C C                    | i de 153.120       | 2328        | found [DISCONNECT] doubted []
         c C C                    | i de 153.120       | 6100        | found [DISCONNECT] doubted []
         """)
@@ -100,7 +100,7 @@ final class CatalogSurveyTest {
     @CsvSource(delimiter = '|', textBlock = """
         153.14  | 16400 | false | found [] doubted []
         153.120 | 16400 | true  | found [] doubted []
-        153.14  | 16400 | true  | found [] doubted [INDEXES]
+        153.14  | 16400 | true  | found [] doubted [COLLATIONS]
         153.120 | 2328  | false | found [] doubted [DISCONNECT]
         153.120 | 6100  | false | found [] doubted [DISCONNECT]
         153.120 | 1417  | false | found [] doubted [DISCONNECT]

@@ -30,11 +30,11 @@ final class DatabaseChoiceTest {
     private static final int FROZEN = 0x0300;
 
     private static final List<StoredDatabase> THERE = List.of(
-            new StoredDatabase(1, "template1", true, Set.of(), null),
-            new StoredDatabase(5, "postgres", false, Set.of(), null),
-            new StoredDatabase(16_400, "shop", false, Set.of(), null),
-            new StoredDatabase(16_401, "archive", false, Set.of(), null),
-            new StoredDatabase(16_402, "pattern", true, Set.of(), null));
+            new StoredDatabase(1, "template1", true, Set.of()),
+            new StoredDatabase(5, "postgres", false, Set.of()),
+            new StoredDatabase(16_400, "shop", false, Set.of()),
+            new StoredDatabase(16_401, "archive", false, Set.of()),
+            new StoredDatabase(16_402, "pattern", true, Set.of()));
 
     @Test
     void others_areLeftOut_butNotTemplatesNorWhatIsShared() {
@@ -94,8 +94,8 @@ final class DatabaseChoiceTest {
 
         assertThat(StoredDatabase.rows(page.array(), PAGE, any -> false, row -> Optional.empty()))
                 .containsExactly(
-                        new StoredDatabase(16_400, "löwe", false, Set.of(), null),
-                        new StoredDatabase(16_402, "young", false, Set.of(), null));
+                        new StoredDatabase(16_400, "löwe", false, Set.of()),
+                        new StoredDatabase(16_402, "young", false, Set.of()));
     }
 
     private static void tuple(ByteBuffer page, int number, int oid, String name, int flags) {

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.restore.start;
 
+import java.util.Arrays;
+
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.crypto.postgres.Lsn;
@@ -36,7 +38,7 @@ final class RecoveryWatchTest {
             Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
             Files.writeString(data.resolve("postmaster.opts"), program + " \"-D\" \"" + data + "\"\n");
             Files.write(
-                    Files.createDirectory(data.resolve("global")).resolve("pg_control"), WalFixtures.clusterControl());
+                    Files.createDirectory(data.resolve("global")).resolve("pg_control"), Arrays.copyOf(WalFixtures.clusterControl(), 8192));
             Files.createFile(data.resolve("recovery.signal"));
             Lsn end = Lsn.parse("0/3000100");
             Course course = new Course(

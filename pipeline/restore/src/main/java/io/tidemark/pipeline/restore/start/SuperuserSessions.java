@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A superuser's sessions in a server whose {@link Gate} is closed. They fire no login trigger. Blocks. */
-final class ClosedServer implements Corrections.Sessions {
+final class SuperuserSessions implements Corrections.Sessions {
     private static final long PG_AUTHID = 1260;
     private static final int SUPERUSER_AT = 68;
     private static final int CAN_LOGIN_AT = 72;
@@ -43,20 +43,20 @@ final class ClosedServer implements Corrections.Sessions {
         }
     }
 
-    private ClosedServer(List<DatabaseTrial.Login> logins, List<String> firstDatabases) {
+    private SuperuserSessions(List<DatabaseTrial.Login> logins, List<String> firstDatabases) {
         this.logins = logins;
         this.firstDatabases = firstDatabases;
     }
 
     /** Uses the configured login, which {@code pg_hba.conf} may refuse. */
-    static ClosedServer withOwnRules(Logins logins) {
-        return new ClosedServer(logins.pastTheGate(), logins.firstDatabases());
+    static SuperuserSessions withOwnRules(Logins logins) {
+        return new SuperuserSessions(logins.pastTheGate(), logins.firstDatabases());
     }
 
-    /** Is for a promoted server that trusts each login on its private socket. */
-    static ClosedServer trusting(Logins logins) throws IOException {
+    /** Logs in as any superuser to a promoted server, which trusts each login on its private socket. */
+    static SuperuserSessions trusting(Logins logins) throws IOException {
         ServerProcess server = logins.server();
-        return new ClosedServer(
+        return new SuperuserSessions(
                 superusers(server.data(), logins.postgres()).stream()
                         .map(role -> logins.login(() -> ConnectionSettings.of(
                                         Map.of(

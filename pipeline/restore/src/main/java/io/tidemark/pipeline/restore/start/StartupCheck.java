@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param output where the server's own output goes
  * @param notes what the user should know before the notes of the trial
  */
-record ServerTrial(StartRecord record, Recovered recovered, Path output, List<String> notes) {
+record StartupCheck(StartRecord record, Recovered recovered, Path output, List<String> notes) {
 
     /** Returns the result for a server that is left stopped. */
     Outcome stopped() {
@@ -55,11 +55,11 @@ record ServerTrial(StartRecord record, Recovered recovered, Path output, List<St
         DatabaseTrial.Subject subject = new DatabaseTrial.Subject(
                 record.directory(),
                 record.databases().emptied(),
-                record.restore().libraries());
+                record.order().libraries());
         DatabaseTrial.Outcome tried =
                 new DatabaseTrial(subject, logins.all(), DatabaseTrial.Purpose.SERVICE).run(logins.firstDatabases());
         List<String> all = Stream.concat(notes.stream(), tried.notes().stream()).toList();
-        ArchiveProof.Archiving archiving = record.restore().lineage() == Destination.Lineage.SAME_CLUSTER
+        ArchiveProof.Archiving archiving = record.order().lineage() == Destination.Lineage.SAME_CLUSTER
                 ? proof.of(record.directory(), recovered.timeline(), logins.failures())
                 : null;
         boolean mayNotArchive = archiving != null && archiving.state() != ArchiveProof.State.WORKS;
@@ -70,7 +70,7 @@ record ServerTrial(StartRecord record, Recovered recovered, Path output, List<St
                 mayNotArchive ? requireNonNull(archiving).text() : null);
         return new Outcome(
                 new Started(recovered, port, output, tried.usable(), all, archiving, null, resume),
-                mayNotArchive && record.restore().mustArchive() && recovered.timeline() != null
+                mayNotArchive && record.order().mustArchive() && recovered.timeline() != null
                         ? new PostgresFailed(
                                 "the server has reached the target and runs on port " + port
                                         + ", but nothing shows that it archives",

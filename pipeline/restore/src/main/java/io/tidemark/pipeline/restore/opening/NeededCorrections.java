@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * @param found those that the backup's catalogs call for, each with the first reason
  * @param doubted those that only a recovered server can rule out
  */
-public record Forecast(Map<Corrections.Kind, String> found, Map<Corrections.Kind, String> doubted) {
-    public Forecast {
+public record NeededCorrections(Map<Corrections.Kind, String> found, Map<Corrections.Kind, String> doubted) {
+    public NeededCorrections {
         found = Map.copyOf(found);
         doubted = Map.copyOf(doubted);
     }
@@ -41,7 +41,7 @@ public record Forecast(Map<Corrections.Kind, String> found, Map<Corrections.Kind
      * @param asked the other kinds are not looked at
      * @param programs the directory of PostgreSQL's programs; null if they cannot be run
      */
-    public static Forecast of(RestorePlan plan, Set<Corrections.Kind> asked, @Nullable Path programs) {
+    public static NeededCorrections of(RestorePlan plan, Set<Corrections.Kind> asked, @Nullable Path programs) {
         ClusterFacts cluster = plan.draft().backup().cluster();
         HostCollations host = new HostCollations(programs, cluster.blockSize(), cluster.postgres());
         CatalogSurvey survey = new CatalogSurvey(asked, host::versionsOf);
@@ -71,9 +71,9 @@ public record Forecast(Map<Corrections.Kind, String> found, Map<Corrections.Kind
         return survey.result();
     }
 
-    /** Is for a directory that cannot be read yet. */
-    public static Forecast ofDoubt(Set<Corrections.Kind> asked) {
-        return new Forecast(
+    /** Returns a result that doubts each kind, for a directory that is not mounted yet. */
+    public static NeededCorrections ofDoubt(Set<Corrections.Kind> asked) {
+        return new NeededCorrections(
                 Map.of(), asked.stream().collect(Collectors.toMap(kind -> kind, kind -> "its catalogs were not read")));
     }
 

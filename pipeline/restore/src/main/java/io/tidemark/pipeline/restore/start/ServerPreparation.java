@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.restore.start;
 
+import io.tidemark.pipeline.postgres.RunningServer;
+
 import io.tidemark.pipeline.base.failure.HintedMessage;
 import io.tidemark.pipeline.base.failure.IntegrityFailed;
 import io.tidemark.pipeline.base.failure.PostgresFailed;
@@ -21,7 +23,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The step between a restore and its first client: it works off a {@link StartRecord}. After a failure the server stays closed. One use. Blocks. */
-final class Opening {
+final class ServerPreparation {
     private final Means means;
     private final Launch launch;
     private final Set<Corrections.Kind> wanted;
@@ -37,16 +39,12 @@ final class Opening {
     record Launch(@Nullable List<String> forClients, Path log) {}
 
     /** @param wanted the corrections that this server gets if it needs them */
-    Opening(StartRecord record, Set<Corrections.Kind> wanted, Launch launch, Means means) {
+    ServerPreparation(StartRecord record, Set<Corrections.Kind> wanted, Launch launch, Means means) {
         this.record = record;
         this.wanted = wanted;
         this.launch = launch;
         this.means = means;
-        // After a pause, the user may have chosen another target and resumed.
-        boolean isResumed = record.restore().action() != Destination.Action.PROMOTE
-                && Files.notExists(RestoredPaths.RECOVERY_SIGNAL.under(record.directory()));
-        this.watch = new RecoveryWatch(
-                isResumed ? record.course().toAnyEnd() : record.course(), means.clock(), means.timer());
+        this.watch = new RecoveryWatch(record.course(), means.clock(), means.timer());
     }
 
     /** Returns the state that was stored last. */
@@ -57,12 +55,19 @@ final class Opening {
     /** Returns the server, which is open; empty if it is right and stopped. */
     Optional<ServerProcess> run() {
         List<String> words = launch.forClients();
+        if (record.admitsClients()) {
+            return words == null && !RunningServer.runsIn(record.directory())
+                    ? Optional.empty()
+                    : Optional.of(reloaded(ServerProcess.running(words == null ? List.of() : words, record.directory(), launch.log())));
+        }
+        record.signalRecovery();
         if (words != null && record.needed().isEmpty() && !PrivateServer.runsIn(record.directory())) {
             ServerProcess server = ServerProcess.running(words, record.directory(), launch.log());
             follow(server);
-            if (!findsWork(server)) {
-                record.open();
+            if (!needsCorrections(server)) {
+                record.openGate();
                 server.reload();
+                record = record.stored();
                 return Optional.of(server);
             }
             record = record.needing(wanted).stored();
@@ -75,7 +80,7 @@ final class Opening {
         } finally {
             closed.cleanUp();
         }
-        record.open();
+        record.openGate();
         if (record.databases().unchecked().isEmpty()) {
             record = record.needing(Set.of()).stored();
         }
@@ -85,6 +90,13 @@ final class Opening {
         ServerProcess server = ServerProcess.launch(words, record.directory(), launch.log());
         watch.awaitReady(server);
         return Optional.of(server);
+    }
+
+    /** An earlier run may have ended between the gate and the reload. */
+    private ServerProcess reloaded(ServerProcess server) {
+        watch.awaitReady(server);
+        server.reload();
+        return server;
     }
 
     private void follow(ServerProcess server) {
@@ -111,12 +123,12 @@ final class Opening {
         }
     }
 
-    /** The recovered catalogs are a second source for the forecast. Without a superuser's login, the forecast stands alone. */
-    private boolean findsWork(ServerProcess server) {
+    /** The recovered catalogs are a second source. Without a superuser's login, those of the backup and the WAL decide alone. */
+    private boolean needsCorrections(ServerProcess server) {
         try {
             return !wanted.isEmpty()
-                    && corrections(ClosedServer.withOwnRules(logins(server))).areNeeded();
-        } catch (ClosedServer.NoLogin refused) {
+                    && corrections(SuperuserSessions.withOwnRules(logins(server))).areNeeded();
+        } catch (SuperuserSessions.NoLogin refused) {
             return false;
         } catch (PostgresFailed doubt) {
             return true;
@@ -125,7 +137,7 @@ final class Opening {
 
     private void correct(ServerProcess server) {
         try {
-            Corrections corrections = corrections(ClosedServer.trusting(logins(server)));
+            Corrections corrections = corrections(SuperuserSessions.trusting(logins(server)));
             var unused = means.progress().during("indexes", progress -> {
                 corrections.run(progress);
                 return corrections;
@@ -134,12 +146,12 @@ final class Opening {
             throw closed(server, new PostgresFailed("its roles cannot be read: " + SystemWords.of(e), e));
         } catch (PostgresFailed failure) {
             throw closed(server, failure);
-        } catch (ClosedServer.NoLogin none) {
+        } catch (SuperuserSessions.NoLogin none) {
             throw closed(server, new PostgresFailed("no superuser can log in: " + none.getMessage()));
         }
     }
 
-    private Corrections corrections(ClosedServer sessions) {
+    private Corrections corrections(SuperuserSessions sessions) {
         return new Corrections(
                 record.directory(),
                 wanted,
