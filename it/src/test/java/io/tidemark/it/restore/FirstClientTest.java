@@ -1,7 +1,5 @@
 package io.tidemark.it.restore;
 
-import io.tidemark.pipeline.postgres.PgControl;
-
 import static io.tidemark.it.cluster.Cluster.execute;
 import static io.tidemark.it.cluster.Cluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,6 +10,7 @@ import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.pipeline.demo.scratch.PostgresServer;
 import io.tidemark.pipeline.demo.scratch.Programs;
+import io.tidemark.pipeline.postgres.PgControl;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -153,7 +152,10 @@ final class FirstClientTest {
 
     @Test
     void closedDatabaseThatIsDropped_isNoLongerMissed() throws Exception {
-        inOrigin("CREATE EXTENSION dblink", "CREATE DATABASE abroad TEMPLATE template0", "UPDATE pg_database SET datctype = 'xx_XX.UTF-8' WHERE datname = 'abroad'");
+        inOrigin(
+                "CREATE EXTENSION dblink",
+                "CREATE DATABASE abroad TEMPLATE template0",
+                "UPDATE pg_database SET datctype = 'xx_XX.UTF-8' WHERE datname = 'abroad'");
         cluster.backup(origin);
         cluster.fails(7, "restore", started());
         try (Connection session = copy.connect()) {

@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.postgres.pgwal;
 
-
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;

@@ -1,21 +1,17 @@
 package io.tidemark.pipeline.restore.start;
 
-import io.tidemark.pipeline.postgres.RunningServer;
-
 import io.tidemark.pipeline.base.failure.HintedMessage;
 import io.tidemark.pipeline.base.failure.IntegrityFailed;
 import io.tidemark.pipeline.base.failure.PostgresFailed;
 import io.tidemark.pipeline.base.failure.SystemWords;
 import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.base.host.ShellWord;
+import io.tidemark.pipeline.postgres.RunningServer;
 import io.tidemark.pipeline.postgres.UnfinishedRestore;
-import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.opening.Corrections;
-import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.server.Gate;
 import io.tidemark.pipeline.restore.start.ServerStart.Means;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -58,7 +54,8 @@ final class ServerPreparation {
         if (record.admitsClients()) {
             return words == null && !RunningServer.runsIn(record.directory())
                     ? Optional.empty()
-                    : Optional.of(reloaded(ServerProcess.running(words == null ? List.of() : words, record.directory(), launch.log())));
+                    : Optional.of(reloaded(ServerProcess.running(
+                            words == null ? List.of() : words, record.directory(), launch.log())));
         }
         record.signalRecovery();
         if (words != null && record.needed().isEmpty() && !PrivateServer.runsIn(record.directory())) {
@@ -127,7 +124,8 @@ final class ServerPreparation {
     private boolean needsCorrections(ServerProcess server) {
         try {
             return !wanted.isEmpty()
-                    && corrections(SuperuserSessions.withOwnRules(logins(server))).areNeeded();
+                    && corrections(SuperuserSessions.withOwnRules(logins(server)))
+                            .areNeeded();
         } catch (SuperuserSessions.NoLogin refused) {
             return false;
         } catch (PostgresFailed doubt) {

@@ -1,18 +1,18 @@
 package io.tidemark.pipeline.restore.start;
 
+import static java.util.Objects.requireNonNull;
+
 import io.tidemark.pipeline.base.host.ShellWord;
 import io.tidemark.pipeline.restore.opening.Corrections;
 import io.tidemark.pipeline.restore.request.Destination;
+import io.tidemark.pipeline.restore.start.ServerStart.Means;
+import io.tidemark.pipeline.restore.start.ServerStart.Outcome;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import static java.util.Objects.requireNonNull;
-
-import io.tidemark.pipeline.restore.start.ServerStart.Means;
-import io.tidemark.pipeline.restore.start.ServerStart.Outcome;
 
 /**
  * Runs a restored server up to its target, and reports its state. Blocks.
@@ -36,13 +36,14 @@ record ServerRun(StartRecord closed, ServerPreparation.Launch launch, Path outpu
             notes.add("to connect the copy to production again: psql -p "
                     + server.map(ServerProcess::port).orElse("PORT") + " -d postgres -f " + ShellWord.of(script));
         }
-        StartupCheck check =
-                new StartupCheck(done, requireNonNull(done.recovered()), server.isPresent() ? output : launch.log(), notes);
+        StartupCheck check = new StartupCheck(
+                done, requireNonNull(done.recovered()), server.isPresent() ? output : launch.log(), notes);
         try {
             return server.map(running -> check.running(preparation.logins(running), means.proof(), null))
                     .orElseGet(check::stopped);
         } finally {
-            if (done.databases().unchecked().isEmpty() && !Thread.currentThread().isInterrupted()) {
+            if (done.databases().unchecked().isEmpty()
+                    && !Thread.currentThread().isInterrupted()) {
                 done.remove();
             }
         }
@@ -55,9 +56,17 @@ record ServerRun(StartRecord closed, ServerPreparation.Launch launch, Path outpu
                 means.access(),
                 closed.commands().postgres());
         Recovered recovered = means.progress()
-                .during("replay", progress -> new RecoveryWatch(closed.course(), means.clock(), means.timer())
-                        .follow(logins::server, server -> server.isReady() ? logins.paused() : Optional.empty(), progress));
+                .during(
+                        "replay",
+                        progress -> new RecoveryWatch(closed.course(), means.clock(), means.timer())
+                                .follow(
+                                        logins::server,
+                                        server -> server.isReady() ? logins.paused() : Optional.empty(),
+                                        progress));
         return new StartupCheck(closed, recovered, output, List.of())
-                .running(logins, means.proof(), closed.needed().isEmpty() ? null : closed.order().next());
+                .running(
+                        logins,
+                        means.proof(),
+                        closed.needed().isEmpty() ? null : closed.order().next());
     }
 }

@@ -1,10 +1,5 @@
 package io.tidemark.pipeline.restore.start;
 
-import io.tidemark.pipeline.base.hint.ShownCommand;
-import io.tidemark.pipeline.repository.filling.FillingDirectory;
-
-import static java.util.Objects.requireNonNull;
-
 import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.config.RepositorySettings;
 import io.tidemark.pipeline.base.event.HostTime;
@@ -16,14 +11,14 @@ import io.tidemark.pipeline.base.failure.SystemWords;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.base.hint.Message;
 import io.tidemark.pipeline.base.hint.OwnCommand;
-import io.tidemark.pipeline.base.host.ShellWord;
+import io.tidemark.pipeline.base.hint.ShownCommand;
 import io.tidemark.pipeline.postgres.PostgresClient;
 import io.tidemark.pipeline.postgres.RunningServer;
 import io.tidemark.pipeline.postgres.UnfinishedRestore;
+import io.tidemark.pipeline.repository.filling.FillingDirectory;
 import io.tidemark.pipeline.repository.json.Json;
 import io.tidemark.pipeline.restore.archiving.ArchiveProof;
 import io.tidemark.pipeline.restore.config.ConfigurationPlan;
-import io.tidemark.pipeline.restore.opening.Corrections;
 import io.tidemark.pipeline.restore.opening.Corrections.Kind;
 import io.tidemark.pipeline.restore.opening.DatabaseStates;
 import io.tidemark.pipeline.restore.opening.NeededCorrections;
@@ -366,10 +361,12 @@ public final class ServerStart {
             return Optional.empty();
         }
         ServerProcess.requireUnprivileged();
-        if (new FillingDirectory(earlier.directory()).exists() && !Files.isDirectory(earlier.directory().resolve("base"))) {
+        if (new FillingDirectory(earlier.directory()).exists()
+                && !Files.isDirectory(earlier.directory().resolve("base"))) {
             throw new RefusedForSafety(
                     "the files of the instant recovery in '" + earlier.directory() + "' are not mounted",
-                    "run " + ShownCommand.of("filling", "--continue", earlier.directory()) + ", and then this command again");
+                    "run " + ShownCommand.of("filling", "--continue", earlier.directory())
+                            + ", and then this command again");
         }
         ServerCommands commands = earlier.commands();
         if (commands.program() == null || programs.chosen() != null) {
@@ -400,7 +397,8 @@ public final class ServerStart {
         Path file = log == null ? closed.directory().resolve("server.log") : log;
         return new ServerRun(
                 closed,
-                new ServerPreparation.Launch(stay == Stay.RUNNING ? closed.commands().forClients(port, log) : null, file),
+                new ServerPreparation.Launch(
+                        stay == Stay.RUNNING ? closed.commands().forClients(port, log) : null, file),
                 log == null ? command.debianLog(closed.directory()).orElse(file) : file,
                 means);
     }

@@ -1,11 +1,5 @@
 package io.tidemark.pipeline.restore.start;
 
-import io.tidemark.pipeline.postgres.DatabaseState;
-import io.tidemark.pipeline.postgres.RunningServer;
-import io.tidemark.pipeline.repository.stage.SmallFile;
-
-import io.tidemark.pipeline.restore.files.RestoredPaths;
-
 import com.google.gson.JsonObject;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.base.event.HostTime;
@@ -13,11 +7,15 @@ import io.tidemark.pipeline.base.failure.StoreFailed;
 import io.tidemark.pipeline.base.failure.SystemWords;
 import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.base.hint.OwnCommand;
+import io.tidemark.pipeline.postgres.DatabaseState;
 import io.tidemark.pipeline.postgres.PgControl;
+import io.tidemark.pipeline.postgres.RunningServer;
 import io.tidemark.pipeline.postgres.UnfinishedRestore;
 import io.tidemark.pipeline.repository.catalog.text.JsonFields;
 import io.tidemark.pipeline.repository.catalog.text.UtcTime;
 import io.tidemark.pipeline.repository.stage.DigestStage;
+import io.tidemark.pipeline.repository.stage.SmallFile;
+import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.opening.Corrections;
 import io.tidemark.pipeline.restore.opening.DatabaseStates;
 import io.tidemark.pipeline.restore.plan.LostState;
@@ -99,7 +97,14 @@ record StartRecord(
             return this;
         }
         return new StartRecord(
-                        new Order(order.command(), order.next(), order.time(), order.lineage(), Destination.Action.PROMOTE, order.mustArchive(), order.libraries()),
+                        new Order(
+                                order.command(),
+                                order.next(),
+                                order.time(),
+                                order.lineage(),
+                                Destination.Action.PROMOTE,
+                                order.mustArchive(),
+                                order.libraries()),
                         commands,
                         Files.exists(RestoredPaths.RECOVERY_SIGNAL.under(directory())) ? course : course.toAnyEnd(),
                         needed,
@@ -139,7 +144,9 @@ record StartRecord(
         json.add("databases", databases.json());
         change(data -> {
             Gate.write(data.resolve(UnfinishedRestore.RECORD), json + "\n");
-            Gate.write(data.resolve(UnfinishedRestore.ADVICE), admitsClients() ? "" : whatIsClosed() + "\nrun " + order.next() + "\n");
+            Gate.write(
+                    data.resolve(UnfinishedRestore.ADVICE),
+                    admitsClients() ? "" : whatIsClosed() + "\nrun " + order.next() + "\n");
         });
         return this;
     }
@@ -167,10 +174,13 @@ record StartRecord(
     void signalRecovery() {
         change(data -> {
             Path signal = RestoredPaths.RECOVERY_SIGNAL.under(data);
-            if (recovered == null
-                    && Files.notExists(signal)
-                    && !RunningServer.runsIn(data)
-                    && PgControl.read(data).state() == DatabaseState.IN_ARCHIVE_RECOVERY) {
+            if (recovered != null || Files.exists(signal) || RunningServer.runsIn(data)) {
+                return;
+            }
+            PgControl control = PgControl.read(data);
+            if (Set.of(DatabaseState.IN_ARCHIVE_RECOVERY, DatabaseState.SHUTTING_DOWN)
+                            .contains(control.state())
+                    && control.latestTimeline().compareTo(course.end().path().timeline()) <= 0) {
                 SmallFile.create(signal, new byte[0], "rw-------");
             }
         });

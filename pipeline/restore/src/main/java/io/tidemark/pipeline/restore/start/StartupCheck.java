@@ -53,9 +53,7 @@ record StartupCheck(StartRecord record, Recovered recovered, Path output, List<S
         }
         int port = Integer.parseInt(logins.server().port());
         DatabaseTrial.Subject subject = new DatabaseTrial.Subject(
-                record.directory(),
-                record.databases().emptied(),
-                record.order().libraries());
+                record.directory(), record.databases().emptied(), record.order().libraries());
         DatabaseTrial.Outcome tried =
                 new DatabaseTrial(subject, logins.all(), DatabaseTrial.Purpose.SERVICE).run(logins.firstDatabases());
         List<String> all = Stream.concat(notes.stream(), tried.notes().stream()).toList();

@@ -1,7 +1,5 @@
 package io.tidemark.pipeline.restore.start;
 
-import java.util.Arrays;
-
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.crypto.postgres.Lsn;
@@ -15,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Clock;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -38,7 +37,8 @@ final class RecoveryWatchTest {
             Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
             Files.writeString(data.resolve("postmaster.opts"), program + " \"-D\" \"" + data + "\"\n");
             Files.write(
-                    Files.createDirectory(data.resolve("global")).resolve("pg_control"), Arrays.copyOf(WalFixtures.clusterControl(), 8192));
+                    Files.createDirectory(data.resolve("global")).resolve("pg_control"),
+                    Arrays.copyOf(WalFixtures.clusterControl(), 8192));
             Files.createFile(data.resolve("recovery.signal"));
             Lsn end = Lsn.parse("0/3000100");
             Course course = new Course(
