@@ -66,7 +66,7 @@ public record ServiceView(Standing standing, String metrics, String page) {
                                                 wal.givenUp(),
                                                 wal.promotion(),
                                                 wal.protection(),
-                                                null),
+                                                wal.unfinishedRestore()),
                                         null,
                                         0,
                                         null,

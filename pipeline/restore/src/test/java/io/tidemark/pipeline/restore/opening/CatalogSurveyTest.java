@@ -71,7 +71,7 @@ final class CatalogSurveyTest {
         return survey;
     }
 
-    private static String words(NeededCorrections forecast) {
+    private static String words(NeededCorrections needed) {
         return "found " + new TreeSet<>(needed.found().keySet()) + " doubted "
                 + new TreeSet<>(needed.doubted().keySet());
     }

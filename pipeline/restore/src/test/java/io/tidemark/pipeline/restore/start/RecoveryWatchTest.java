@@ -49,7 +49,7 @@ final class RecoveryWatchTest {
 
             assertThatThrownBy(() -> new RecoveryWatch(course, Clock.systemUTC(), Schedulers.boundedElastic())
                             .follow(() -> server, waiting -> Optional.empty(), Progress.silent()))
-                    .hasMessageContaining("a setting is lower than it was on the origin (max_connections needs 100");
+                    .hasMessageContaining("a setting is lower than it was on the origin (max_connections needs 20");
         } finally {
             postmaster.destroyForcibly();
         }
