@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  */
 public record BackupConfiguration(
         Header backup, StoredConfiguration stored, String autoConf, List<Member> certificates) {
-    private static final String GONE = "# The newest backup has no such file, so tidemark restore has emptied it.\n";
+    private static final String GONE = "# The newest backup has no such file, so the restore has emptied it.\n";
 
     /** Returns the files in the data directory, by their paths in it. */
     private SortedMap<Path, Member> inData() {

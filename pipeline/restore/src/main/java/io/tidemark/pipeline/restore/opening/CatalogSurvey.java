@@ -57,7 +57,7 @@ final class CatalogSurvey {
 
     /** @param emptied the OIDs of the databases that come back without their data */
     void readShared(LocalCatalogs global, Set<Long> emptied) throws IOException {
-        readConnections(global, PG_SUBSCRIPTION, "the copy may have subscriptions");
+        readConnections(global, PG_SUBSCRIPTION, "subscriptions");
         if (isSought(Kind.COLLATIONS)) {
             global.eachRow(
                     NamingCatalog.DATABASE.table(),
@@ -68,7 +68,7 @@ final class CatalogSurvey {
     }
 
     void readDatabase(LocalCatalogs database) throws IOException {
-        readConnections(database, PG_FOREIGN_DATA_WRAPPER, "the copy may have dblink or a foreign data wrapper");
+        readConnections(database, PG_FOREIGN_DATA_WRAPPER, "dblink or a foreign data wrapper");
         if (!isSought(Kind.COLLATIONS)) {
             return;
         }
@@ -93,11 +93,13 @@ final class CatalogSurvey {
         }
     }
 
-    private void readConnections(LocalCatalogs catalogs, long catalog, String reason) throws IOException {
+    private void readConnections(LocalCatalogs catalogs, long catalog, String objects) throws IOException {
         if (isSought(Kind.DISCONNECT)) {
             filesOfConnections.addAll(catalogs.filesOf(catalog));
+            catalogs.eachRow(catalog, row -> found.put(Kind.DISCONNECT, "the copy has " + objects));
             if (catalogs.hasPages(catalog)) {
-                found.put(Kind.DISCONNECT, reason);
+                // A row that the WAL adds to such a page does not show in its metadata.
+                doubted.putIfAbsent(Kind.DISCONNECT, "the copy may have " + objects);
             }
         }
     }

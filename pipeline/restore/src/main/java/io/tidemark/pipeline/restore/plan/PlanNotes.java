@@ -32,8 +32,8 @@ final class PlanNotes {
             "archiving is off in the copy (archive_mode, archive_command in postgresql.auto.conf); "
                     + "--same-cluster leaves it as it was";
     private static final List<String> OF_A_COPY = List.of(
-            "the copy takes no part in production: it starts no logical subscription and no scheduled job. Only --start also disconnects foreign"
-                    + " servers and subscriptions. Without it, they reach production, and to drop a subscription drops the origin's slot",
+            "the copy takes no part in production: it starts no logical subscription and no scheduled job. "
+                    + "Before its first client, dblink, foreign servers and subscriptions are disconnected",
             "tablespaces that were created after the backup will be in the copy's pg_tblspc, not at the origin's place");
     private static final String TABLESPACES_COME_BACK =
             "tablespaces that were created after the backup come back to where they were";

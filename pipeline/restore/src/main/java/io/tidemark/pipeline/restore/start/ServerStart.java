@@ -260,8 +260,9 @@ public final class ServerStart {
         List<String> notes = new ArrayList<>();
         if (obstacle != null && needed.found().isEmpty() && !isAskedFor()) {
             // The server may well run on another host, or in another container.
-            reasons.values()
-                    .forEach(reason -> notes.add("not checked, because PostgreSQL cannot be run here: " + reason));
+            if (!reasons.isEmpty()) {
+                notes.add("not checked, because PostgreSQL cannot be run here: " + String.join("; ", reasons.values()));
+            }
             reasons = Map.of();
         }
         boolean promotes = destination.action() == Destination.Action.PROMOTE;
@@ -286,7 +287,7 @@ public final class ServerStart {
         String because = String.join("; ", reasons.values());
         if (promotes) {
             record.stored().closeGate(reasons.isEmpty() ? Gate.NO_LOGINS : Gate.NO_LOGINS_OR_WORKERS);
-            if (!isAskedFor()) {
+            if (!isAskedFor() && obstacle == null) {
                 notes.add("the restore runs the recovery itself, and checks the server before any client comes: "
                         + because);
             }
@@ -380,7 +381,7 @@ public final class ServerStart {
     private Outcome open(StartRecord closed, Means means, List<String> first) {
         if (obstacle != null && !closed.needed().isEmpty()) {
             throw new PostgresFailed(
-                    "the files are restored, but the server stays closed to clients, because it cannot be checked: "
+                    "the files are restored, but the server stays closed to clients: it needs corrections, and "
                             + HintedMessage.read(String.valueOf(obstacle.getMessage()))
                                     .text(),
                     (program == null

@@ -73,7 +73,9 @@ final class CatalogSurveyTest {
 
     private static String words(NeededCorrections needed) {
         return "found " + new TreeSet<>(needed.found().keySet()) + " doubted "
-                + new TreeSet<>(needed.doubted().keySet());
+                + needed.all().keySet().stream()
+                        .filter(kind -> !needed.found().containsKey(kind))
+                        .toList();
     }
 
     @ParameterizedTest
