@@ -73,6 +73,9 @@ final class CopyBesideItsOriginTest {
             Cluster.execute(session, "SELECT pg_wal_replay_resume()");
             Cluster.awaitPromotion(session);
         }
+        // The copy has a subscription, so it is read-only until the restore has disconnected that.
+        copy = cluster.restore("copy", "--name", "segment ends", "--action", "promote");
+        copy.start();
     }
 
     private void awaitTarget() throws SQLException {

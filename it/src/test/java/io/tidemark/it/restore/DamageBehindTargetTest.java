@@ -91,8 +91,8 @@ final class DamageBehindTargetTest {
 
     @Test
     void damageThatNobodyKnows_stopsRecovery_whichGoesOnAsTheManualSays() throws Exception {
-        PostgresServer copy = cluster.restore("copy", "--immediate");
-        cut(segments.get(0));
+        PostgresServer copy = cluster.restore("copy", "--xid", ledger.commit(4).xid());
+        cut(segments.get(1));
         assertThat(copy.tryStart().succeeded()).isFalse();
         assertThat(copy.lastLog()).contains("exit code 205");
 
@@ -101,7 +101,7 @@ final class DamageBehindTargetTest {
                 "recovery_prefetch = off\n",
                 StandardOpenOption.APPEND);
 
-        assertThat(cluster.recovered(copy)).isEqualTo(ledger.stateAfter(2));
+        assertThat(cluster.recovered(copy)).isEqualTo(ledger.stateAfter(4));
     }
 
     /** Returns the error. */

@@ -61,14 +61,14 @@ final class UsableServerTest {
             broken = start("--to", cluster.newDirectory("broken").toString(), "--set", login);
             brokenRuns = cluster.serverOn("broken").isRunning();
             cluster.destroy(cluster.serverOn("broken"));
-            String stranger = "cluster.prod.connection=host=127.0.0.1 user=stranger";
-            withoutLogin = start("--to", cluster.newDirectory("closed").toString(), "--set", stranger);
-            cluster.destroy(cluster.serverOn("closed"));
 
             for (String database : List.of("abroad", "metrics", "sorted")) {
                 Cluster.execute(session, "DROP DATABASE " + database);
             }
             Cluster.archiveEverything(session);
+            String stranger = "cluster.prod.connection=host=127.0.0.1 user=stranger";
+            withoutLogin = start("--to", cluster.newDirectory("closed").toString(), "--set", stranger);
+            cluster.destroy(cluster.serverOn("closed"));
             origin.stop();
             inPlace = start("--in-place", "--open-at-once", "--set", login);
         }

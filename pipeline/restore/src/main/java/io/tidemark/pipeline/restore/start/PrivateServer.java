@@ -32,6 +32,7 @@ record PrivateServer(ServerProcess process, Path socketDirectory) {
                     removeSocketDirectory(sockets);
                 }
             }
+            record.signalRecovery();
             Path sockets = Files.createTempDirectory(PREFIX);
             Path rules = Files.writeString(sockets.resolve("pg_hba.conf"), "local all all trust\n");
             return new PrivateServer(

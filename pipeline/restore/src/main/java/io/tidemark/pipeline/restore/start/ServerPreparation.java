@@ -57,8 +57,8 @@ final class ServerPreparation {
                     : Optional.of(reloaded(ServerProcess.running(
                             words == null ? List.of() : words, record.directory(), launch.log())));
         }
-        record.signalRecovery();
         if (words != null && record.needed().isEmpty() && !PrivateServer.runsIn(record.directory())) {
+            record.signalRecovery();
             ServerProcess server = ServerProcess.running(words, record.directory(), launch.log());
             follow(server);
             if (!needsCorrections(server)) {

@@ -168,7 +168,7 @@ record StartRecord(
     }
 
     /**
-     * PostgreSQL removes {@code recovery.signal} before the checkpoint that ends its recovery. After a crash in between, it would go on in the old timeline,
+     * PostgreSQL removes {@code recovery.signal} before the checkpoint that ends its recovery. After a crash or a shutdown in between, it would go on in the old timeline,
      * and past the target. Source: PostgreSQL 17, {@code StartupXLOG}.
      */
     void signalRecovery() {
@@ -178,7 +178,7 @@ record StartRecord(
                 return;
             }
             PgControl control = PgControl.read(data);
-            if (Set.of(DatabaseState.IN_ARCHIVE_RECOVERY, DatabaseState.SHUTTING_DOWN)
+            if (Set.of(DatabaseState.IN_ARCHIVE_RECOVERY, DatabaseState.SHUT_DOWN_IN_RECOVERY, DatabaseState.SHUTTING_DOWN)
                             .contains(control.state())
                     && control.latestTimeline().compareTo(course.end().path().timeline()) <= 0) {
                 SmallFile.create(signal, new byte[0], "rw-------");
