@@ -104,7 +104,9 @@ final class FirstClientTest {
     void databaseWithoutARecordedVersion_orWithoutConnections_isChecked() throws Exception {
         inOrigin("CREATE DATABASE alpine TEMPLATE template0 LOCALE_PROVIDER icu ICU_LOCALE 'en-u-kn-true'");
         try (Connection session = origin.connect("alpine")) {
-            execute(session, "CREATE TABLE words (word text PRIMARY KEY) USING heap; INSERT INTO words " + Hazards.WORDS);
+            execute(
+                    session,
+                    "CREATE TABLE words (word text PRIMARY KEY) USING heap; INSERT INTO words " + Hazards.WORDS);
         }
         inOrigin("UPDATE pg_database SET datcollversion = NULL, datallowconn = false, "
                 + (cluster.major() < 17 ? "daticulocale" : "datlocale") + " = 'en' WHERE datname = 'alpine'");

@@ -178,7 +178,10 @@ record StartRecord(
                 return;
             }
             PgControl control = PgControl.read(data);
-            if (Set.of(DatabaseState.IN_ARCHIVE_RECOVERY, DatabaseState.SHUT_DOWN_IN_RECOVERY, DatabaseState.SHUTTING_DOWN)
+            if (Set.of(
+                                    DatabaseState.IN_ARCHIVE_RECOVERY,
+                                    DatabaseState.SHUT_DOWN_IN_RECOVERY,
+                                    DatabaseState.SHUTTING_DOWN)
                             .contains(control.state())
                     && control.latestTimeline().compareTo(course.end().path().timeline()) <= 0) {
                 SmallFile.create(signal, new byte[0], "rw-------");
