@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** However a copy is started, a superuser who writes all the time reaches neither production nor an index in the wrong order. */
+/** Starts a copy in several ways while a superuser tries to write. No write may reach production, or use an index before it is rebuilt. */
 @ExtendWith(TestEnvironment.Provided.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class WaysToStartTest {

@@ -19,7 +19,7 @@ public final class UnfinishedRestore {
     /** What remains to be done, for the next run. */
     public static final String RECORD = DIRECTORY + "/pgsql_tmp.json";
 
-    /** The same for people: one line says what is closed, and the next one which command goes on. */
+    /** The text that {@code check} prints. Its first line says what refuses clients, and its second names the command to run. */
     public static final String ADVICE = DIRECTORY + "/pgsql_tmp.txt";
 
     private UnfinishedRestore() {}

@@ -10,7 +10,7 @@ import java.util.Set;
  * the differences between the two states. A place is as in {@link RowTrail}. Blocks.
  */
 final class RowChains {
-    // These bits say who has changed a row so far. Each version of the row inherits them from the one before.
+    // Each version of a row has these flags. They say whether undone or staying transactions have changed the row.
     private static final long UNDONE = 1;
     private static final long STAYING = 2;
     private static final long INSERTED_BY_STAYING = 4;

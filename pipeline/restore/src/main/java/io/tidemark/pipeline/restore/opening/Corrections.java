@@ -85,7 +85,7 @@ public final class Corrections {
         this.saving = saving;
     }
 
-    /** Returns whether a database that can be entered has something to correct. It changes no database, so it also works on a standby. */
+    /** Returns whether a database that can be entered has something to correct. It changes no database. */
     public boolean areNeeded() {
         AtomicBoolean isFound = new AtomicBoolean();
         for (Database database : databases()) {

@@ -123,7 +123,7 @@ final class StoppedCluster {
 
     /** Each run has a directory of its own, because the WAL of each may have other keys. */
     private Path unusedIn(Path all) {
-        // A restore leaves alone what has this prefix.
+        // --delta removes unknown entries from pg_wal, but keeps directories named old-TIME.
         String prefix = all.equals(plan.places().wal()) ? RenamedCluster.OLD : "";
         Instant time = clock.instant();
         while (Files.exists(all.resolve(prefix + RenamedCluster.stamp(time)))) {

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The command lines of a restored server, without the choices that a second run may change. Pure.
+ * The command lines of a restored server, without the choices that a second run may change.
  *
  * @param program {@code postgres}; null if it was not found
  * @param options name the data directory and the configuration
