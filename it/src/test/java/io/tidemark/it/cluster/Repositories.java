@@ -3,9 +3,12 @@ package io.tidemark.it.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
+import io.tidemark.crypto.keyset.RecoveryPrivateKey;
 import io.tidemark.pipeline.keys.FileIdentity;
+import io.tidemark.pipeline.keys.Identity;
 import io.tidemark.pipeline.keys.KeysetAccess;
 import io.tidemark.pipeline.keys.NoMemory;
+import io.tidemark.pipeline.keys.RecoveryIdentity;
 import io.tidemark.pipeline.keys.RepositoryKeyring;
 import io.tidemark.pipeline.keys.RootExpectation;
 import io.tidemark.pipeline.keys.provider.FileKeyProvider;
@@ -157,17 +160,24 @@ public final class Repositories {
         RepositoryMarker marker =
                 RepositoryMarker.parse(ByteBuffer.wrap(Files.readAllBytes(root.resolve("tidemark.json"))));
         KeysetAccess access = new KeysetAccess(
-                List.of(new FileIdentity(new FileKeyProvider(
-                        "box",
-                        cluster.directory().resolve("box.key"),
-                        Schedulers.boundedElastic(),
-                        cluster.directory().resolve("log")))),
-                RootExpectation.notConfigured(),
-                NoMemory.ofGenerations(),
-                warning -> {});
+                List.of(identityOf(cluster)), RootExpectation.notConfigured(), NoMemory.ofGenerations(), warning -> {});
         try (RepositoryKeyring keys = known(RepositoryKeyring.open(access, store, marker))) {
             work.on(store, new SealedObjects(store, marker.cluster(), keys, Schedulers.parallel()));
         }
+    }
+
+    /** Returns the cluster's key file, or its recovery key if the key file was lost with the host. */
+    private static Identity identityOf(Cluster cluster) throws IOException {
+        Path keyFile = cluster.directory().resolve("box.key");
+        if (Files.exists(keyFile)) {
+            return new FileIdentity(new FileKeyProvider(
+                    "box",
+                    keyFile,
+                    Schedulers.boundedElastic(),
+                    cluster.directory().resolve("log")));
+        }
+        String pem = Files.readString(cluster.directory().resolve("safe/recovery.key"));
+        return new RecoveryIdentity(Mono.fromSupplier(() -> RecoveryPrivateKey.parsePem(pem, null)));
     }
 
     /** Returns whether the keyset encrypts this object. Fails for a name that Tidemark never writes. */
