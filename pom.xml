@@ -314,6 +314,16 @@
       </dependency>
       <dependency>
         <groupId>io.tidemark</groupId>
+        <artifactId>server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tidemark</groupId>
+        <artifactId>instant</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tidemark</groupId>
         <artifactId>check</artifactId>
         <version>${project.version}</version>
       </dependency>

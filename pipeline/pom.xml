@@ -23,6 +23,8 @@
     <module>maintenance</module>
     <module>backup</module>
     <module>restore</module>
+    <module>server</module>
+    <module>instant</module>
     <module>check</module>
     <module>rescue</module>
     <module>tools</module>

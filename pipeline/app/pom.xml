@@ -74,6 +74,14 @@
     </dependency>
     <dependency>
       <groupId>io.tidemark</groupId>
+      <artifactId>server</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tidemark</groupId>
+      <artifactId>instant</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tidemark</groupId>
       <artifactId>check</artifactId>
     </dependency>
     <dependency>

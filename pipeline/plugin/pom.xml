@@ -48,6 +48,14 @@
     </dependency>
     <dependency>
       <groupId>io.tidemark</groupId>
+      <artifactId>server</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tidemark</groupId>
+      <artifactId>instant</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tidemark</groupId>
       <artifactId>daemon</artifactId>
     </dependency>
     <dependency>

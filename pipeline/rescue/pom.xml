@@ -46,5 +46,9 @@
       <groupId>io.tidemark</groupId>
       <artifactId>restore</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.tidemark</groupId>
+      <artifactId>server</artifactId>
+    </dependency>
   </dependencies>
 </project>

@@ -151,6 +151,18 @@ final class HistoryTest {
                 seed, seed % 2 == 1 ? drawn.withServers() : drawn.beginningWith(15 + (int) (seed % 3)), LostHosts::run);
     }
 
+    /** Every other history has a bucket, and with pg_tde a key server. */
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seedsOfRescues")
+    void hostThatSortsInAnotherWay_getsARightCopy_andARightPrimary(long seed) throws Exception {
+        Layout drawn = Layout.drawn(Histories.random(seed));
+        brief.run(seed, seed % 2 == 1 ? drawn.withServers() : drawn.withSummaries(), history -> {
+            Step.PROMOTE.run(history);
+            Step.STREAM.run(history);
+            OtherCollation.run(history);
+        });
+    }
+
     /** Each seed begins with another of the three steps. */
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seedsOfLongSteps")

@@ -26,7 +26,8 @@ final class OriginSettings {
     private static final Pattern BACKUP = Pattern.compile("(?m)^backup +(" + LABEL + ")");
     private static final Pattern LINE = Pattern.compile("(?m)^ *([A-Za-z_.]+) *= *('(?:[^'\\n]|'')*'|[^\\s#]+)");
 
-    private static final Pattern OF_TARGET = Pattern.compile("restore_command|recovery_end_command|recovery_target.*");
+    private static final Pattern OF_TARGET =
+            Pattern.compile("restore_command|recovery_end_command|recovery_target.*|tidemark_until_.*");
 
     /** The guards that docs/recover/copies.md describes. */
     private static final Set<String> GUARDS = Set.of(
@@ -147,6 +148,6 @@ final class OriginSettings {
         return name.equals("archive_cleanup_command")
                 && Set.of("", "not set").containsAll(List.of(origin.value(name), restored.value(name)))
                 && (restored.value(name).equals("not set")
-                        || restored.value("recovery_end_command").contains(name));
+                        || restored.value("tidemark_until_promotion." + name).isEmpty());
     }
 }

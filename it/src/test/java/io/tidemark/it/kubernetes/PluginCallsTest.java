@@ -8,6 +8,7 @@ import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Ledger;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.kmip.PyKmip;
+import io.tidemark.it.restore.Hazards;
 import io.tidemark.pipeline.demo.scratch.PostgresServer;
 import io.tidemark.pipeline.demo.scratch.Programs;
 import io.tidemark.pipeline.plugin.PluginClient;
@@ -172,6 +173,44 @@ final class PluginCallsTest {
                 settings + "archive_mode = off\n",
                 StandardOpenOption.APPEND);
         assertThat(cluster.recovered(copy)).isEqualTo(target.state());
+    }
+
+    @Test
+    void imageThatSortsInAnotherWay_letsTheManagerWrite_andIsNotReadyUntilTheSidecarHasCorrectedIt() throws Exception {
+        PostgresServer server = cluster.newServerWith(ledger);
+        try (Connection session = server.connect()) {
+            Hazards.sortInAnotherOrder(session, cluster.major());
+        }
+        cluster.backup(server);
+        server.stop();
+        cluster.killDaemons();
+        PostgresServer copy = cluster.serverOn("recovered");
+        cluster.newDirectory("recovered");
+        Path gate = copy.dataDirectory().resolve("pgsql_tmp.tidemark/pgsql_tmp.conf");
+
+        String settings = start("recovery", copy.dataDirectory())
+                .call("wal.v1.RestoreJobHooks/Restore", recovering(ENCRYPTING, ""))
+                .text(1);
+        assertThat(settings).doesNotContain("tidemark_until");
+        Files.writeString(
+                copy.dataDirectory().resolve("postgresql.conf"),
+                settings + "archive_mode = off\n",
+                StandardOpenOption.APPEND);
+        copy.start();
+        try (Connection manager = copy.connect()) {
+            Cluster.awaitPromotion(manager);
+            Cluster.execute(manager, "CREATE ROLE app");
+            assertThatThrownBy(() -> Cluster.execute(
+                            manager, "CREATE SUBSCRIPTION s CONNECTION '' PUBLICATION p WITH (connect = false)"))
+                    .hasMessageContaining("libpqwalreceiver");
+        }
+        copy.stop();
+        assertThat(gate).exists();
+
+        copy.start();
+        start("sidecar", copy.dataDirectory(), "--set", "cluster.prod.connection=" + cluster.connection(copy));
+        Cluster.await(copy, () -> Files.notExists(gate.getParent()), "the sidecar has opened the server");
+        Hazards.requireRightOrder(copy);
     }
 
     @Test

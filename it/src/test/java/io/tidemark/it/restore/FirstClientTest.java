@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.it.child.Signals;
 import io.tidemark.it.cluster.Cluster;
+import io.tidemark.it.cluster.Mounts;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.pipeline.demo.scratch.PostgresServer;
 import io.tidemark.pipeline.demo.scratch.Programs;
@@ -70,10 +71,7 @@ final class FirstClientTest {
 
     @Test
     void indexThatCannotBeRebuilt_keepsTheServerClosed_alsoAfterAKill_untilTheSameCommandFinishes() throws Exception {
-        hazards.sortInAnotherOrder(
-                "UPDATE pg_index SET indisunique = false WHERE indexrelid = 'words_pkey'::regclass",
-                "INSERT INTO words VALUES ('b1')",
-                "UPDATE pg_index SET indisunique = true WHERE indexrelid = 'words_pkey'::regclass");
+        hazards.sortInAnotherOrder(Hazards.ADD_A_DUPLICATE);
         cluster.backup(origin);
 
         assertThat(cluster.fails(7, "restore", started()))
@@ -87,7 +85,7 @@ final class FirstClientTest {
         hazards.psql(
                 "user=postgres host=" + way.group(1) + " port=" + way.group(2),
                 "-c",
-                "SET enable_indexscan = off; SET enable_bitmapscan = off; DELETE FROM words WHERE ctid = (SELECT max(ctid) FROM words WHERE word = 'b1')",
+                Hazards.DELETE_THE_DUPLICATE,
                 "-c",
                 "ALTER SYSTEM SET maintenance_work_mem = '70MB'");
         assertThat(cluster.run("restore", started()).said()).contains("only finished the restore", "words_pkey");
@@ -177,7 +175,7 @@ final class FirstClientTest {
         cluster.backup(origin);
         inOrigin("CREATE TABLE late AS SELECT 7 AS id");
         archive();
-        assertThat(cluster.fails(7, "restore", started())).contains("the same command goes on");
+        assertThat(cluster.fails(7, "restore", started())).contains("run the same command again");
         Path settings = copy.dataDirectory().resolve("postgresql.auto.conf");
         return Files.writeString(settings, Files.readString(settings).replace("xx_XX", "C"));
     }
@@ -239,31 +237,18 @@ final class FirstClientTest {
 
     @Test
     void subscriberInPlace_losesNoUpdate_toAnIndexInAnotherOrder(TestEnvironment environment) throws Exception {
-        try (Hazards publisher = new Hazards(Cluster.of(environment));
-                Connection source = publisher.origin.connect()) {
-            execute(
-                    source,
-                    "CREATE TABLE words (word text PRIMARY KEY, seen integer DEFAULT 0); INSERT INTO words "
-                            + Hazards.WORDS + "; CREATE PUBLICATION changes FOR TABLE words");
-            hazards.sortInAnotherOrder("CREATE SUBSCRIPTION words CONNECTION " + publisher.address()
-                    + " PUBLICATION changes WITH (copy_data = false)");
+        try (Publisher publisher = new Publisher(environment)) {
+            hazards.sortInAnotherOrder(publisher.subscription());
             cluster.backup(origin);
             origin.stop();
-            execute(source, "UPDATE words SET seen = 1");
+            publisher.updateAll();
 
             assertThat(cluster.run("restore", hazards.restore(origin, "--in-place"))
                             .said())
                     .contains("words_pkey");
             origin.start();
 
-            Cluster.await(
-                    source,
-                    "SELECT confirmed_flush_lsn >= '" + text(source, "SELECT pg_current_wal_lsn()")
-                            + "' FROM pg_replication_slots",
-                    "the subscriber");
-            try (Connection session = origin.connect()) {
-                assertThat(text(session, "SELECT sum(seen) FROM words")).isEqualTo("20000");
-            }
+            publisher.requireNoUpdateLost(origin);
             origin.stop();
         }
     }
@@ -310,6 +295,36 @@ final class FirstClientTest {
         Hazards.requireRightOrder(copy);
         assertThat(hazards.ofOrigin()).isEqualTo("10 1");
         assertThat(record).doesNotExist();
+    }
+
+    @Test
+    void diskThatFillsDuringTheRebuild_leavesTheServerClosed_andTheSameCommandFinishes() throws Exception {
+        hazards.sortInAnotherOrder();
+        cluster.backup(origin);
+        Path disk = Mounts.disk(cluster.newDirectory("disk"), 160 << 20);
+        PostgresServer small = cluster.serverOn("disk/data");
+        small.choosePort();
+        String[] words = hazards.restore(small, "--start");
+        try {
+            Programs.Running restore = cluster.start("restore", words);
+            while (Files.notExists(small.dataDirectory().resolve("pg_wal/00000002.history"))
+                    && !restore.endsWithin(Duration.ofMillis(2))) {
+                Thread.onSpinWait();
+            }
+            assertThat(Mounts.succeeds("dd", "if=/dev/zero", "bs=64K", "of=" + disk.resolve("ballast")))
+                    .isFalse();
+            Programs.Outcome full = restore.outcome(Duration.ofMinutes(2));
+            assertThat(full.exit()).as(full.said()).isIn(6, 7);
+            assertThat(small.dataDirectory().resolve("pgsql_tmp.tidemark/pgsql_tmp.conf"))
+                    .exists();
+
+            Files.delete(disk.resolve("ballast"));
+            assertThat(cluster.run("restore", words).said()).contains("only finished the restore");
+            Hazards.requireRightOrder(small);
+        } finally {
+            small.close();
+            var unused = Mounts.succeeds("umount", "-l", disk.toString());
+        }
     }
 
     @Test

@@ -24,8 +24,17 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /** An origin with objects that do harm in a restored server until it is corrected. With {@code -Dtidemark.pg_tde} it is encrypted. */
-final class Hazards implements AutoCloseable {
+public final class Hazards implements AutoCloseable {
     static final String WORDS = "SELECT chr(97 + i % 26) || i FROM generate_series(1, 20000) i";
+
+    static final String ADD_A_DUPLICATE =
+            "UPDATE pg_index SET indisunique = false WHERE indexrelid = 'words_pkey'::regclass;"
+                    + " INSERT INTO words VALUES ('b1'); UPDATE pg_index SET indisunique = true WHERE indexrelid = 'words_pkey'::regclass";
+    static final String DELETE_THE_DUPLICATE = "SET enable_indexscan = off; SET enable_bitmapscan = off;"
+            + " DELETE FROM words WHERE ctid = (SELECT max(ctid) FROM words WHERE word = 'b1')";
+
+    /** Adds no row, unless it uses the index before that is rebuilt. */
+    public static final String INSERT_AGAIN = "INSERT INTO words " + WORDS + " ON CONFLICT DO NOTHING";
 
     final Cluster cluster;
     final PostgresServer origin;
@@ -71,8 +80,13 @@ final class Hazards implements AutoCloseable {
         return words.toArray(String[]::new);
     }
 
+    /** Opens a superuser's session. */
+    public interface Login {
+        Connection connect() throws SQLException;
+    }
+
     /** Runs steps while a superuser tries each statement every 50 ms. */
-    static <T> T besideWriter(PostgresServer server, List<String> statements, Callable<T> steps) throws Exception {
+    public static <T> T besideWriter(Login server, List<String> statements, Callable<T> steps) throws Exception {
         ScheduledExecutorService client = Executors.newSingleThreadScheduledExecutor();
         var unused = client.scheduleWithFixedDelay(
                 () -> statements.forEach(statement -> {
@@ -93,14 +107,19 @@ final class Hazards implements AutoCloseable {
         }
     }
 
-    /** The catalog then says that indexes and partitions were filled in the order of numbers, by a library of another version. */
     void sortInAnotherOrder(String... statements) throws SQLException {
         try (Connection session = origin.connect()) {
-            assumeTrue(
-                    text(session, "SELECT count(*) > 1 FROM pg_collation WHERE collprovider = 'i'")
-                            .equals("t"),
-                    "needs: a PostgreSQL with ICU");
-            execute(session, PgTde.UNENFORCED + """
+            sortInAnotherOrder(session, cluster.major(), statements);
+        }
+    }
+
+    /** The catalog then says that indexes and partitions were filled in the order of numbers, by a library of another version. */
+    public static void sortInAnotherOrder(Connection session, int major, String... statements) throws SQLException {
+        assumeTrue(
+                text(session, "SELECT count(*) > 1 FROM pg_collation WHERE collprovider = 'i'")
+                        .equals("t"),
+                "needs: a PostgreSQL with ICU");
+        execute(session, PgTde.UNENFORCED + """
                 CREATE COLLATION aged (provider = icu, locale = 'en-u-kn-true');
                 CREATE TABLE words (word text COLLATE aged PRIMARY KEY, seen integer DEFAULT 0); INSERT INTO words %1$s;
                 CREATE TABLE letters (letter text COLLATE aged PRIMARY KEY); INSERT INTO letters VALUES ('a'), ('b');
@@ -108,34 +127,37 @@ final class Hazards implements AutoCloseable {
                 CREATE TABLE low PARTITION OF shelves FOR VALUES FROM (MINVALUE) TO ('c5000');
                 CREATE TABLE high PARTITION OF shelves FOR VALUES FROM ('c5000') TO (MAXVALUE);
                 INSERT INTO shelves %1$s""".formatted(WORDS));
-            for (String statement : statements) {
-                execute(session, statement);
-            }
-            execute(
-                    session,
-                    "UPDATE pg_collation SET collversion = '1.2', "
-                            + (cluster.major() < 17 ? "colliculocale" : "colllocale")
-                            + " = 'en' WHERE collname = 'aged'");
+        for (String statement : statements) {
+            execute(session, statement);
+        }
+        execute(
+                session,
+                "UPDATE pg_collation SET collversion = '1.2', "
+                        + (major < 17 ? "colliculocale" : "colllocale")
+                        + " = 'en' WHERE collname = 'aged'");
+    }
+
+    public static void requireRightOrder(PostgresServer server) throws SQLException {
+        try (Connection session = server.connect()) {
+            requireRightOrder(session);
         }
     }
 
-    static void requireRightOrder(PostgresServer server) throws SQLException {
-        try (Connection session = server.connect()) {
-            execute(session, "SET enable_seqscan = off; SET enable_hashjoin = off; SET enable_mergejoin = off");
-            assertThat(text(
-                            session,
-                            "SELECT count(*) FROM (" + WORDS
-                                    + ") all_ (one) WHERE EXISTS (SELECT FROM words WHERE word = one)"))
-                    .isEqualTo("20000");
-            assertThat(text(session, "SELECT count(*) FROM words")).isEqualTo("20000");
-            assertThat(
-                            text(
-                                    session,
-                                    "SELECT (SELECT count(*) FROM shelves WHERE word < 'c5000') + (SELECT count(*) FROM shelves WHERE word >= 'c5000')"))
-                    .isEqualTo("20000");
-            assertThat(text(session, "SELECT collversion FROM pg_collation WHERE collname = 'aged'"))
-                    .isNotEqualTo("1.2");
-        }
+    public static void requireRightOrder(Connection session) throws SQLException {
+        execute(session, "SET enable_seqscan = off; SET enable_hashjoin = off; SET enable_mergejoin = off");
+        assertThat(text(
+                        session,
+                        "SELECT count(*) FROM (" + WORDS
+                                + ") all_ (one) WHERE EXISTS (SELECT FROM words WHERE word = one)"))
+                .isEqualTo("20000");
+        assertThat(text(session, "SELECT count(*) FROM words")).isEqualTo("20000");
+        assertThat(
+                        text(
+                                session,
+                                "SELECT (SELECT count(*) FROM shelves WHERE word < 'c5000') + (SELECT count(*) FROM shelves WHERE word >= 'c5000')"))
+                .isEqualTo("20000");
+        assertThat(text(session, "SELECT collversion FROM pg_collation WHERE collname = 'aged'"))
+                .isNotEqualTo("1.2");
     }
 
     /** Returns a connection string for the origin, as a constant of SQL. */

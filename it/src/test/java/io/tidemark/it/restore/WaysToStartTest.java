@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.it.cluster.Cluster;
+import io.tidemark.it.cluster.Fuse;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.pipeline.base.host.ShellLine;
 import io.tidemark.pipeline.demo.scratch.PostgresServer;
@@ -29,8 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @ExtendWith(TestEnvironment.Provided.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class WaysToStartTest {
-    private static final List<String> WRITES =
-            List.of("UPDATE orders SET total = 0", "INSERT INTO words " + Hazards.WORDS + " ON CONFLICT DO NOTHING");
+    private static final List<String> WRITES = List.of("UPDATE orders SET total = 0", Hazards.INSERT_AGAIN);
 
     private final Hazards hazards;
     private final Cluster cluster;
@@ -39,6 +39,7 @@ final class WaysToStartTest {
         START,
         /** With a role that does not exist, the restore has no way in but its own. */
         START_WITHOUT_A_LOGIN,
+        INSTANT,
         BY_HAND,
         PAUSE_AND_PRINTED_COMMAND,
         PAUSE_AND_RESUME_BY_HAND
@@ -81,8 +82,8 @@ final class WaysToStartTest {
         List<String> writes = way.name().startsWith("PAUSE")
                 ? WRITES
                 : Stream.concat(WRITES.stream(), Stream.of(direct)).toList();
-        try {
-            String said = Hazards.besideWriter(copy, writes, () -> start(way, copy));
+        try (Fuse fuse = way == Way.INSTANT ? new Fuse(cluster) : null) {
+            String said = Hazards.besideWriter(copy::connect, writes, () -> start(way, copy, fuse));
 
             assertThat(said.replaceAll("\\s+", " "))
                     .contains(
@@ -117,10 +118,12 @@ final class WaysToStartTest {
     }
 
     /** Returns what the last command has printed. */
-    private String start(Way way, PostgresServer copy) throws SQLException {
+    private String start(Way way, PostgresServer copy, Fuse fuse) throws SQLException {
         return switch (way) {
             case START -> restore(copy, "--start");
             case START_WITHOUT_A_LOGIN -> restore(copy, "--start", "--set=cluster.prod.connection=user=stranger");
+            case INSTANT ->
+                fuse.run("restore", hazards.restore(copy, "--start", "--instant", "--set=restore.instant-above=8KiB"));
             case BY_HAND -> {
                 String said = restore(copy);
                 copy.start();

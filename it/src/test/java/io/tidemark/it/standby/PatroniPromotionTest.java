@@ -6,11 +6,14 @@ import io.tidemark.it.child.Signals;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Ledger;
 import io.tidemark.it.cluster.TestEnvironment;
+import io.tidemark.it.restore.Hazards;
+import io.tidemark.pipeline.demo.scratch.Programs;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -46,6 +49,49 @@ final class PatroniPromotionTest {
 
             archivedCommitCannotBeRead();
             repositoryFailsAfterTheScript();
+        }
+    }
+
+    @Test
+    void replicaThatSortsInAnotherWay_takesNoWrite_untilItsDaemonHasCorrectedIt(TestEnvironment environment)
+            throws Exception {
+        try (Cluster made = Cluster.of(environment).withoutPgTde();
+                PatroniNodes started = new PatroniNodes(made)) {
+            cluster = made;
+            nodes = started;
+            cluster.initRepositories();
+            nodes.start("db1");
+            nodes.awaitRole("db1", "primary");
+            try (Connection session = nodes.connect("db1")) {
+                Hazards.sortInAnotherOrder(session, cluster.major());
+                ledger.create(session);
+                ledger.write(session, 3);
+            }
+            nodes.start("db2");
+            awaitRows();
+            cluster.killDaemons();
+            Programs.Running daemon = cluster.start(
+                    "daemon",
+                    "--set=daemon.metrics=off",
+                    "--set=cluster.prod.connection=" + nodes.connection("db2"),
+                    "--set=cluster.prod.data-directory=" + nodes.data("db2"));
+
+            Hazards.besideWriter(() -> nodes.connect("db2"), List.of(Hazards.INSERT_AGAIN), () -> {
+                nodes.control("", "switchover", "--candidate", "db2", "--force");
+                nodes.await(
+                        "db2",
+                        "the daemon has opened db2",
+                        () -> daemon.errors().contains("TM-DMN-012"));
+                return daemon;
+            });
+
+            nodes.awaitRole("db2", "primary");
+            try (Connection session = nodes.connect("db2")) {
+                ledger.write(session, 3);
+                Hazards.requireRightOrder(session);
+            }
+            nodes.awaitRole("db1", "replica");
+            daemon.killNow();
         }
     }
 

@@ -46,10 +46,12 @@ final class ArchitectureTest {
 
     /** The arrows between the modules of the pipeline. A module may also use all that lie further down its arrows. */
     private static final Map<String, List<String>> ARROWS = Map.ofEntries(
-            Map.entry("plugin", List.of("daemon")),
+            Map.entry("plugin", List.of("daemon", "instant")),
             Map.entry("daemon", List.of("check", "rescue", "backup")),
             Map.entry("setup", List.of("check", "restore")),
-            Map.entry("rescue", List.of("restore")),
+            Map.entry("rescue", List.of("server")),
+            Map.entry("server", List.of("restore")),
+            Map.entry("instant", List.of("restore")),
             Map.entry("check", List.of("maintenance")),
             Map.entry("backup", List.of("maintenance")),
             Map.entry("restore", List.of("maintenance")),

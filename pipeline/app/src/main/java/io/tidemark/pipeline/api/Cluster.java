@@ -17,6 +17,7 @@ import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.base.hint.ClusterHints;
 import io.tidemark.pipeline.base.host.TemporaryDirectory;
 import io.tidemark.pipeline.check.InfoOperation;
+import io.tidemark.pipeline.instant.InstantSteps;
 import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.expire.ExpireOperation;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport;
@@ -25,13 +26,13 @@ import io.tidemark.pipeline.maintenance.verify.VerifyOperation;
 import io.tidemark.pipeline.postgres.wal.WalFileName;
 import io.tidemark.pipeline.repository.catalog.Repository;
 import io.tidemark.pipeline.restore.Restore;
+import io.tidemark.pipeline.restore.host.ServerPrograms;
+import io.tidemark.pipeline.restore.host.StartCommand;
 import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.run.Restored;
-import io.tidemark.pipeline.restore.start.ServerPrograms;
-import io.tidemark.pipeline.restore.start.ServerStart;
-import io.tidemark.pipeline.restore.start.StartCommand;
 import io.tidemark.pipeline.runtime.Site;
 import io.tidemark.pipeline.runtime.cluster.OpenedRepositories;
+import io.tidemark.pipeline.server.start.ServerStart;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -127,7 +128,7 @@ public final class Cluster {
     public Mono<PlannedRestore> planRestore(RestoreOptions options) {
         return value(() -> {
             ProgramAnswers answers = new ProgramAnswers(options, hints);
-            try (Restore restore = restoring(options, answers)) {
+            try (Restore restore = restoring(options, options.start(programs(), site.clock()), answers)) {
                 return answers.shown(restore.plan(RunMode.DRY_RUN).plan());
             }
         });
@@ -140,13 +141,14 @@ public final class Cluster {
     public Flux<RestoreEvent> restore(RestoreOptions options) {
         return running.run(hints, events -> {
             ProgramAnswers answers = new ProgramAnswers(options, hints);
-            try (Restore restore = restoring(options, answers)) {
+            ServerStart server = options.start(programs(), site.clock());
+            try (Restore restore = restoring(options, server, answers)) {
                 Restore.Planned planned = restore.plan(RunMode.APPLY);
                 events.next(answers.shown(planned.plan()));
                 Restored done =
                         restore.run(planned, new ProgressEvents(events), other -> events.next(answers.shown(other)));
                 List<Note> corrected = Note.Kind.SERVER.of(
-                        restore.runServer(done.plan(), ServerStart.Means.of(site, settings, ServerStart.Shown.NOT))
+                        server.run(done.plan(), ServerStart.Means.of(site, settings, ServerStart.Shown.NOT))
                                 .map(outcome -> outcome.started().notes())
                                 .orElse(List.of()));
                 String start = new StartCommand(
@@ -160,12 +162,15 @@ public final class Cluster {
         });
     }
 
-    private Restore restoring(RestoreOptions options, ProgramAnswers answers) {
-        ServerPrograms programs = new ServerPrograms(
+    private Restore restoring(RestoreOptions options, ServerStart server, ProgramAnswers answers) {
+        return new Restore(site, name(), options.order(programs(), server), answers, InstantSteps::new);
+    }
+
+    private ServerPrograms programs() {
+        return new ServerPrograms(
                 settings.rehearsal().programs(),
                 settings.dataDirectory(),
                 site.engine().environment().getOrDefault("PATH", ""));
-        return new Restore(site, name(), options.order(programs, site.clock()), answers);
     }
 
     /** Lists the complete backups that have not expired, the oldest first, and once for each repository. Fails if a repository cannot be read. */

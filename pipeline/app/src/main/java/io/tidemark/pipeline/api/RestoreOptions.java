@@ -6,13 +6,13 @@ import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.base.hint.OwnCommand;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.restore.RestoreOrder;
+import io.tidemark.pipeline.restore.host.ServerPrograms;
+import io.tidemark.pipeline.restore.host.StartCommand;
 import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.KeyChoice;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
-import io.tidemark.pipeline.restore.start.ServerPrograms;
-import io.tidemark.pipeline.restore.start.ServerStart;
-import io.tidemark.pipeline.restore.start.StartCommand;
+import io.tidemark.pipeline.server.start.ServerStart;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
@@ -136,21 +136,27 @@ public final class RestoreOptions {
         return new RestoreOptions(() -> change.apply(request.get()), sources, accepted);
     }
 
-    RestoreOrder order(ServerPrograms programs, Clock clock) {
+    RestoreOrder order(ServerPrograms programs, ServerStart start) {
+        return new RestoreOrder(asked(), sources, null, "", List.of(), programs, start, /* takesOver= */ false, null);
+    }
+
+    ServerStart start(ServerPrograms programs, Clock clock) {
+        return new ServerStart(
+                new StartCommand(asked().destination().config().debian()),
+                programs,
+                null,
+                null,
+                ServerStart.Stay.ONLY_TO_CORRECT,
+                new ServerStart.Wishes(
+                        OwnCommand.NONE,
+                        accepts(RestoreObjection.OTHER_COLLATION),
+                        /* setsArchivingUpLater= */ false,
+                        clock));
+    }
+
+    private RestoreRequest asked() {
         try {
-            RestoreRequest asked = request.get();
-            ServerStart start = new ServerStart(
-                    new StartCommand(asked.destination().config().debian()),
-                    programs,
-                    null,
-                    null,
-                    ServerStart.Stay.ONLY_TO_CORRECT,
-                    new ServerStart.Wishes(
-                            OwnCommand.NONE,
-                            accepts(RestoreObjection.OTHER_COLLATION),
-                            /* setsArchivingUpLater= */ false,
-                            clock));
-            return new RestoreOrder(asked, sources, null, "", List.of(), programs, start, /* takesOver= */ false, null);
+            return request.get();
         } catch (IllegalArgumentException wrong) {
             throw new UsageError("RestoreOptions: " + wrong.getMessage(), wrong);
         }

@@ -114,6 +114,12 @@ final class LifecycleTest {
         JsonPath pod = pod(OURS, SPEC);
 
         assertThat(pod.list("initContainers")).map(one -> one.text("image")).containsExactly("tidemark:1", "server:18");
+        assertThat(pod.list("initContainers")
+                        .get(1)
+                        .at("readinessProbe.exec.command")
+                        .element()
+                        .toString())
+                .contains("test ! -e /var/lib/postgresql/data/pgdata/pgsql_tmp.tidemark/pgsql_tmp.conf");
         assertThat(pod.list("initContainers"))
                 .map(one -> one.text("securityContext.readOnlyRootFilesystem"))
                 .containsOnly("true");

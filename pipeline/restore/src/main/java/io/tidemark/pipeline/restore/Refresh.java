@@ -36,9 +36,8 @@ import io.tidemark.pipeline.restore.request.OtherCluster;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.ServerSetting;
 import io.tidemark.pipeline.restore.saved.RestoredServer;
-import io.tidemark.pipeline.restore.server.OwnPrincipalKey;
-import io.tidemark.pipeline.restore.server.RestoreCommandLine;
-import io.tidemark.pipeline.restore.start.ServerStart;
+import io.tidemark.pipeline.restore.settings.OwnPrincipalKey;
+import io.tidemark.pipeline.restore.settings.RestoreCommandLine;
 import io.tidemark.pipeline.restore.unarchived.WalSource;
 import io.tidemark.pipeline.runtime.Site;
 import io.tidemark.pipeline.runtime.cluster.FirstBackup;
@@ -53,7 +52,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What a restore needs if its copy becomes another configured cluster, such as staging. It finds the timeline and the settings, and makes sure that
@@ -217,7 +215,7 @@ final class Refresh {
     /**
      * Fails if the copy would share a key, a timeline or a directory with the origin, or a port with any cluster.
      */
-    void requireApart(RestorePlan plan, @Nullable ServerStart start) {
+    void requireApart(RestorePlan plan, ServerSteps start) {
         Destination destination = plan.request().destination();
         if (plan.keys() != null && destination.keys().principalKey() == null) {
             throw new UsageError(
@@ -247,7 +245,7 @@ final class Refresh {
         requireNobodyElses(changed);
         ClusterPorts ports = new ClusterPorts(site.configuration());
         ports.requireFree(cluster);
-        if (start != null && start.isAskedFor()) {
+        if (start.isAskedFor()) {
             start.port(plan).ifPresent(port -> ports.requireFree(cluster, port));
         }
     }

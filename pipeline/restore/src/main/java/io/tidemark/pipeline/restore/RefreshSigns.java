@@ -7,7 +7,7 @@ import io.tidemark.pipeline.postgres.wal.TimelineHistory;
 import io.tidemark.pipeline.postgres.wal.WalFileName;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.request.OtherCluster;
-import io.tidemark.pipeline.restore.server.RecoverySettings;
+import io.tidemark.pipeline.restore.settings.RecoverySettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

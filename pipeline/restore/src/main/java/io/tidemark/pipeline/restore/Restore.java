@@ -11,7 +11,7 @@ import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.base.hint.OwnCommand;
 import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.restore.files.RangeReading;
-import io.tidemark.pipeline.restore.filling.EarlyFiller;
+import io.tidemark.pipeline.restore.host.HostNeeds;
 import io.tidemark.pipeline.restore.plan.PatroniSigns;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.replace.OldWalCheck;
@@ -21,8 +21,6 @@ import io.tidemark.pipeline.restore.request.Standby;
 import io.tidemark.pipeline.restore.run.Execution;
 import io.tidemark.pipeline.restore.run.Restored;
 import io.tidemark.pipeline.restore.saved.OldHost;
-import io.tidemark.pipeline.restore.start.HostNeeds;
-import io.tidemark.pipeline.restore.start.ServerStart;
 import io.tidemark.pipeline.runtime.Site;
 import io.tidemark.pipeline.search.before.TurningPoint;
 import io.tidemark.pipeline.search.before.UndoneStatement;
@@ -33,6 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -53,7 +52,10 @@ public final class Restore implements AutoCloseable {
     private final @Nullable Refresh refresh;
     private final List<Objection> objections = new ArrayList<>();
     private final Set<Objection> accepted = new HashSet<>();
-    private @Nullable EarlyFiller filler;
+    private final BiFunction<Site, RestoreSources, Fillings> fillings;
+
+    /** Hands the delivery of pages over to the filler that stays. */
+    private @Nullable Runnable handOver;
 
     /**
      * @param point null unless the order names a statement
@@ -66,8 +68,14 @@ public final class Restore implements AutoCloseable {
             List<Objection> objections) {}
 
     /** Looks for other repositories, if the configuration comes from a recovery sheet. */
-    public Restore(Site configured, String cluster, RestoreOrder order, RestoreCaller caller) {
-        InstantSteps.requirePossible(order);
+    public Restore(
+            Site configured,
+            String cluster,
+            RestoreOrder order,
+            RestoreCaller caller,
+            BiFunction<Site, RestoreSources, Fillings> fillings) {
+        InstantRefusals.requirePossible(order);
+        this.fillings = fillings;
         this.order = order;
         this.caller = caller;
         this.configured = configured;
@@ -141,11 +149,9 @@ public final class Restore implements AutoCloseable {
                         .ifPresent(one -> caller.warn(one.refusal().getMessage() + ". The restore will ask"));
             }
         }
-        InstantSteps.requirePossible(plan, mode);
-        if (order.start() != null) {
-            order.start().requirePossible(plan);
-        }
-        if (order.start() == null || !order.start().isAskedFor()) {
+        InstantRefusals.requirePossible(plan, mode);
+        order.start().requirePossible(plan);
+        if (!order.start().isAskedFor()) {
             PatroniSigns.requireTargetSafe(plan);
         }
         if (!order.takesOver()) {
@@ -171,7 +177,7 @@ public final class Restore implements AutoCloseable {
         if (refresh != null) {
             refresh.admit(planned.plan());
         }
-        InstantSteps instant = new InstantSteps(site, sources);
+        Fillings instant = fillings.apply(site, sources);
         AtomicReference<RestorePlan> claimed = new AtomicReference<>(planned.plan());
         List<String> notes = new ArrayList<>();
         Restored done;
@@ -187,13 +193,8 @@ public final class Restore implements AutoCloseable {
             instant.release(requireNonNull(claimed.get()));
             throw failure;
         }
-        filler = instant.mount(done.plan()).orElse(null);
+        handOver = instant.mount(done.plan()).orElse(null);
         return done.with(SERVER.of(notes));
-    }
-
-    /** Runs the server after {@link #run}, if the order asks for that or if something may have to be corrected. Until then, such a server is closed. */
-    public Optional<ServerStart.Outcome> runServer(RestorePlan restored, ServerStart.Means means) {
-        return Optional.ofNullable(order.start()).flatMap(start -> start.run(restored, means));
     }
 
     /** Plans a copy for a scratch server. It replaces no cluster and nobody can accept an objection for it, so it has fewer guards. Writes nothing. */
@@ -250,11 +251,11 @@ public final class Restore implements AutoCloseable {
         if (order.takesOver()) {
             new OldHost(plan).requireStillSilent();
         }
-        return order.start() == null ? List.of() : order.start().blockClients(plan);
+        return order.start().blockClients(plan);
     }
 
     /** A copy may come from a repository that this host can only read. */
-    private void claim(InstantSteps instant, RestorePlan plan, List<String> notes) {
+    private void claim(Fillings instant, RestorePlan plan, List<String> notes) {
         instant.claim(plan).ifPresent(why -> {
             if (order.makesAPrimary()) {
                 String hint =
@@ -311,7 +312,7 @@ public final class Restore implements AutoCloseable {
     @Override
     public void close() {
         try (sources) {
-            Optional.ofNullable(filler).ifPresent(EarlyFiller::close);
+            Optional.ofNullable(handOver).ifPresent(Runnable::run);
         } finally {
             if (site != configured) {
                 site.close();

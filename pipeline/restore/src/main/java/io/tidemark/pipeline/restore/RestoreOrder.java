@@ -1,11 +1,10 @@
 package io.tidemark.pipeline.restore;
 
 import io.tidemark.pipeline.keys.RootExpectation;
+import io.tidemark.pipeline.restore.host.ServerPrograms;
 import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.KeyChoice;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
-import io.tidemark.pipeline.restore.start.ServerPrograms;
-import io.tidemark.pipeline.restore.start.ServerStart;
 import io.tidemark.pipeline.search.before.UndoneStatement;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * @param before the statement before which recovery ends; null if the request has the target
  * @param leader the server that a standby will follow, if another program sets its {@code primary_conninfo}; otherwise empty
  * @param toCreate the principal keys that are created first, unless they exist
- * @param start null if the server is a standby, or if an operator starts it
  * @param takesOver whether the server replaces a lost host
  * @param becomes the configured cluster that the copy becomes; null for other restores
  */
@@ -27,7 +25,7 @@ public record RestoreOrder(
         String leader,
         List<KeyChoice.Named> toCreate,
         ServerPrograms programs,
-        @Nullable ServerStart start,
+        ServerSteps start,
         boolean takesOver,
         @Nullable String becomes) {
     /**

@@ -26,7 +26,7 @@ import io.tidemark.pipeline.restore.plan.Planner;
 import io.tidemark.pipeline.restore.request.KeyChoice;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.RestoreSource;
-import io.tidemark.pipeline.restore.server.RestoreCommandLine;
+import io.tidemark.pipeline.restore.settings.RestoreCommandLine;
 import io.tidemark.pipeline.restore.tde.KeySources;
 import io.tidemark.pipeline.runtime.Site;
 import io.tidemark.pipeline.runtime.cluster.DataDirectorySystem;

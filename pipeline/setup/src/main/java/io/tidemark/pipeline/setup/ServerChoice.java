@@ -15,7 +15,7 @@ import io.tidemark.pipeline.postgres.ServerFacts;
 import io.tidemark.pipeline.postgres.ServerSigns;
 import io.tidemark.pipeline.postgres.SessionMode;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
-import io.tidemark.pipeline.restore.start.ServerPrograms;
+import io.tidemark.pipeline.restore.host.ServerPrograms;
 import io.tidemark.pipeline.runtime.Site;
 import io.tidemark.pipeline.runtime.cluster.DataDirectorySystem;
 import java.nio.file.Files;

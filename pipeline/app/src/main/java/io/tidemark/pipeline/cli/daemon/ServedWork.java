@@ -15,6 +15,7 @@ import io.tidemark.pipeline.daemon.protocol.Call;
 import io.tidemark.pipeline.daemon.protocol.CallOutcome;
 import io.tidemark.pipeline.daemon.protocol.CallerOutput;
 import io.tidemark.pipeline.daemon.schedule.ScheduledJobs;
+import io.tidemark.pipeline.daemon.service.ClosedServers;
 import io.tidemark.pipeline.daemon.service.InForce;
 import io.tidemark.pipeline.daemon.service.KeysAhead;
 import io.tidemark.pipeline.daemon.service.OtherServices;
@@ -58,7 +59,7 @@ final class ServedWork implements DaemonWork {
     private final Notifications notifications;
 
     private final Disposable.Swap keysAhead = Disposables.swap();
-    private final Disposable.Swap summarizers = Disposables.swap();
+    private final Disposable.Swap afterRestores = Disposables.swap();
 
     private volatile @Nullable Served served;
 
@@ -104,7 +105,7 @@ final class ServedWork implements DaemonWork {
             notifications.follow(next.site());
         }
         keysAhead.update(KeysAhead.start(next.site()));
-        summarizers.update(Summarizers.watch(next.site()));
+        afterRestores.update(Disposables.composite(Summarizers.watch(next.site()), ClosedServers.watch(next.site())));
         Served now = served;
         if (now == null) {
             InForce<Service> first = new InForce<>(next);
@@ -170,7 +171,7 @@ final class ServedWork implements DaemonWork {
     public Mono<Void> end() {
         looking.dispose();
         keysAhead.dispose();
-        summarizers.dispose();
+        afterRestores.dispose();
         if (port != null) {
             port.dispose();
         }

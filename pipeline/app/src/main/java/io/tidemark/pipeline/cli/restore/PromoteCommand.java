@@ -6,7 +6,9 @@ import io.tidemark.pipeline.archive.promotion.Promotion;
 import io.tidemark.pipeline.archive.standby.StandbyOptions.WithoutArchive;
 import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.failure.TidemarkException;
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.base.hint.ClusterHints;
+import io.tidemark.pipeline.base.hint.Message;
 import io.tidemark.pipeline.cli.archive.HandOver;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.DurationOption;
@@ -14,11 +16,13 @@ import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Invocation;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.console.GlobalOptions;
+import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.daemon.protocol.CallerOutput;
 import io.tidemark.pipeline.keys.provider.FetchedKey;
 import io.tidemark.pipeline.repository.json.Json;
 import io.tidemark.pipeline.runtime.Site;
 import io.tidemark.pipeline.runtime.report.Printable;
+import io.tidemark.pipeline.server.running.Failover;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +38,8 @@ import reactor.core.publisher.Mono;
         header = "Promotes a standby after it has replayed the last archived commit.",
         description =
                 "Waits until the standby on this host has replayed the last commit that a required repository has, and then promotes it. It resumes"
-                        + " a paused replay, and sets recovery_min_apply_delay to 0. If it refuses, the standby keeps running. Stop the old primary first.",
+                        + " a paused replay, and sets recovery_min_apply_delay to 0. If it refuses, the standby keeps running. Stop the old primary first."
+                        + " If this host sorts text in another way, the server stays read-only until its indexes are rebuilt.",
         footer = {"tidemark promote", "tidemark promote --standby --prepare-only"})
 public final class PromoteCommand implements Verb {
     public static final String NAME = "promote";
@@ -50,6 +55,12 @@ public final class PromoteCommand implements Verb {
 
     @Option(names = "--prepare-only", description = "Do everything but the promotion itself: Patroni's pre_promote.")
     boolean prepareOnly;
+
+    @Option(
+            names = "--finish",
+            description =
+                    "Promote nothing, but check and correct the indexes and partitions of a promoted server. With --force: open it without that.")
+    boolean finish;
 
     @Option(
             names = "--timeout",
@@ -74,24 +85,53 @@ public final class PromoteCommand implements Verb {
     @Override
     public ExitCode run(CommandContext context) {
         Promotion.Order order = order();
+        Failover failover = new Failover(
+                context.site(),
+                context.cluster(),
+                line -> context.console().err().println(Printable.of(line)));
+        if (finish) {
+            finish(context, failover);
+            return ExitCode.DONE;
+        }
         Optional<ExitCode> ofDaemon = !standby && !force && isKeyServerAway(context)
                 ? HandOver.ofOwnCall(context, forDaemon(context.options()))
                 : Optional.empty();
         if (ofDaemon.isPresent()) {
             return ofDaemon.get();
         }
-        Promotion.Result result = new Promotion(
-                        context.site(),
-                        context.cluster(),
-                        order,
-                        line -> context.console().err().println(Printable.of(line)))
-                .run();
+        Failover.Result result = failover.promote(order);
         if (json) {
             context.console().out().json(result);
         } else {
             text(result).forEach(context.console().text()::println);
         }
         return ExitCode.DONE;
+    }
+
+    /** What {@code --finish --json} prints. */
+    record Finished(boolean checked, @Message List<String> notes) {}
+
+    private void finish(CommandContext context, Failover failover) {
+        if (prepareOnly) {
+            throw new UsageError(
+                    "--finish is for after the promotion, and --prepare-only for before it", "give one of them");
+        }
+        List<String> notes =
+                force ? failover.openUnchecked() : StartOptions.shown(context).during("indexes", failover::finish);
+        if (json) {
+            context.console().out().json(new Finished(!force, notes));
+        } else {
+            Output text = context.console().text();
+            text.println(
+                    force
+                            ? "open      without a check"
+                            : "open      with the indexes and partitions of this host's collations");
+            notes(notes).forEach(text::println);
+        }
+    }
+
+    private static List<String> notes(List<String> notes) {
+        return notes.stream().map(note -> "note      " + Printable.of(note)).toList();
     }
 
     private Promotion.Order order() {
@@ -102,11 +142,13 @@ public final class PromoteCommand implements Verb {
                 DurationOption.read("--timeout", timeout));
     }
 
-    private static List<String> text(Promotion.Result result) {
+    private static List<String> text(Failover.Result whole) {
+        Promotion.Result result = whole.promotion();
         List<String> lines = new ArrayList<>(List.of((result.promoted() ? "promoted  at " : "ready     at ")
                 + result.replayed()
                 + (result.givenUp().isEmpty() ? ", with every commit of the required repositories" : "")));
         result.givenUp().forEach(words -> lines.add("given up  " + Printable.of(words)));
+        lines.addAll(notes(whole.notes()));
         if (!result.givenUp().isEmpty()) {
             lines.add(
                     "next      `tidemark check` counts the commits that were left out, and names the restore that has them");
@@ -163,8 +205,8 @@ public final class PromoteCommand implements Verb {
     public void runInDaemon(Site site, ClusterSettings cluster, ClusterHints hints, CallerOutput output) {
         output.say(
                 "tidemark: note: the key server does not answer, so the daemon does this with the key in its memory");
-        Promotion.Result result =
-                new Promotion(site, cluster, order(), line -> output.say(hints.in(Printable.of(line)))).run();
+        Failover.Result result =
+                new Failover(site, cluster, line -> output.say(hints.in(Printable.of(line)))).promote(order());
         if (json) {
             output.print(Json.of(result, hints));
         } else {

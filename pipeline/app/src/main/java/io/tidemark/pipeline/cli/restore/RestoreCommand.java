@@ -17,6 +17,7 @@ import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.text.AsOfOption;
 import io.tidemark.pipeline.cli.text.Confirmation;
 import io.tidemark.pipeline.cli.text.ProgressLine;
+import io.tidemark.pipeline.instant.InstantSteps;
 import io.tidemark.pipeline.keys.RootExpectation;
 import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.repository.filling.FillingStatus;
@@ -24,6 +25,7 @@ import io.tidemark.pipeline.repository.json.Json;
 import io.tidemark.pipeline.restore.Restore;
 import io.tidemark.pipeline.restore.RestoreOrder;
 import io.tidemark.pipeline.restore.directory.ParentDirectories;
+import io.tidemark.pipeline.restore.host.StartCommand;
 import io.tidemark.pipeline.restore.plan.PlanReport;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.Destination;
@@ -31,13 +33,13 @@ import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.run.Restored;
-import io.tidemark.pipeline.restore.server.Gate;
-import io.tidemark.pipeline.restore.start.ServerStart;
-import io.tidemark.pipeline.restore.start.StartCommand;
-import io.tidemark.pipeline.restore.start.TimeEstimate;
+import io.tidemark.pipeline.restore.settings.Gate;
 import io.tidemark.pipeline.restore.time.TimeReader;
 import io.tidemark.pipeline.runtime.report.Printable;
 import io.tidemark.pipeline.search.before.UndoneStatement;
+import io.tidemark.pipeline.server.running.StandbyStart;
+import io.tidemark.pipeline.server.start.ServerStart;
+import io.tidemark.pipeline.server.start.TimeEstimate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -199,12 +201,13 @@ public final class RestoreCommand implements Verb, GroupedOptions {
     }
 
     private ExitCode restore(CommandContext given) {
-        RestoreOrder order = order(given);
-        if (!dryRun && finishesEarlierStart(given, order)) {
+        Ordered ordered = order(given);
+        RestoreOrder order = ordered.order();
+        if (!dryRun && finishesEarlierStart(given, ordered)) {
             return ExitCode.DONE;
         }
-        try (Restore restore =
-                new Restore(given.site(), given.cluster().name(), order, new RestoreAnswers(given, this))) {
+        try (Restore restore = new Restore(
+                given.site(), given.cluster().name(), order, new RestoreAnswers(given, this), InstantSteps::new)) {
             CommandContext context = given.with(restore.site());
             Restore.Planned planned = restore.plan(dryRun ? RunMode.DRY_RUN : RunMode.APPLY);
             RestorePlan plan = planned.plan();
@@ -218,7 +221,7 @@ public final class RestoreCommand implements Verb, GroupedOptions {
                 Optional.ofNullable(planned.oldHost())
                         .ifPresent(context.console().err()::println);
                 restore.confirm(planned);
-                carryOut(context, restore, planned, before, estimate);
+                carryOut(context, restore, ordered.start(), planned, before, estimate);
             } else if (json) {
                 context.console()
                         .out()
@@ -241,9 +244,10 @@ public final class RestoreCommand implements Verb, GroupedOptions {
         return ExitCode.DONE;
     }
 
-    private boolean finishesEarlierStart(CommandContext context, RestoreOrder order) {
-        ServerStart.Outcome outcome = Optional.ofNullable(order.start())
-                .flatMap(start -> start.finishEarlierRun(order.request().destination(), StartOptions.means(context)))
+    private boolean finishesEarlierStart(CommandContext context, Ordered ordered) {
+        Destination destination = ordered.order().request().destination();
+        ServerStart.Outcome outcome = ordered.start()
+                .finishEarlierRun(destination, StartOptions.means(context))
                 .orElse(null);
         if (outcome == null) {
             return false;
@@ -251,13 +255,16 @@ public final class RestoreCommand implements Verb, GroupedOptions {
         if (json) {
             context.console().out().json(new StartOptions.Finished(/* executed= */ true, outcome.started()));
         } else {
-            starting.show(context, order.request().destination(), outcome.started());
+            starting.show(context, destination, outcome.started());
         }
         outcome.requireNoFault();
         return true;
     }
 
-    private RestoreOrder order(CommandContext context) {
+    /** @param start has nothing to run for a standby */
+    private record Ordered(RestoreOrder order, ServerStart start) {}
+
+    private Ordered order(CommandContext context) {
         TimeReader times = new TimeReader(context.clock().withZone(ZoneId.systemDefault()));
         ClusterSettings replaced = asked.become == null
                 ? context.cluster()
@@ -284,16 +291,17 @@ public final class RestoreCommand implements Verb, GroupedOptions {
                     "--become cannot be used with --repository-as-of: it must see which timelines are taken today",
                     "restore a copy with --to DIR");
         }
-        return new RestoreOrder(
+        RestoreOrder order = new RestoreOrder(
                 instant.over(request, context, sources.repositories()),
                 sources,
                 statement,
                 leader,
                 creation.keysOf(request),
                 starting.programs(context),
-                start,
+                request.destination().standby() == null ? start : new StandbyStart(),
                 takeOver,
                 asked.become);
+        return new Ordered(order, start);
     }
 
     private RestoreOrder.Saved saved() {
@@ -352,6 +360,7 @@ public final class RestoreCommand implements Verb, GroupedOptions {
     private void carryOut(
             CommandContext context,
             Restore restore,
+            ServerStart start,
             Restore.Planned planned,
             @Nullable TurningPointText before,
             @Nullable TimeEstimate estimate) {
@@ -376,7 +385,7 @@ public final class RestoreCommand implements Verb, GroupedOptions {
 
         replaying = Gate.isClosed(done.plan().directory());
         ServerStart.Outcome outcome =
-                restore.runServer(done.plan(), StartOptions.means(context)).orElse(null);
+                start.run(done.plan(), StartOptions.means(context)).orElse(null);
         ServerStart.Started started = outcome == null ? null : outcome.started();
         String command = startCommand().of(done.plan());
         Output report = context.console().report(Weight.GOOD);

@@ -9,13 +9,13 @@ import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.cli.text.OptionText;
 import io.tidemark.pipeline.cli.text.ProgressLine;
+import io.tidemark.pipeline.restore.host.ServerPrograms;
+import io.tidemark.pipeline.restore.host.StartCommand;
 import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
-import io.tidemark.pipeline.restore.start.Recovered;
-import io.tidemark.pipeline.restore.start.ServerPrograms;
-import io.tidemark.pipeline.restore.start.ServerStart;
-import io.tidemark.pipeline.restore.start.StartCommand;
 import io.tidemark.pipeline.runtime.report.Printable;
+import io.tidemark.pipeline.server.start.Recovered;
+import io.tidemark.pipeline.server.start.ServerStart;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,16 +63,12 @@ final class StartOptions {
     /** Whether the server is only brought to its target, in private, and stopped again. */
     boolean briefly;
 
-    /** Returns null for a standby. */
-    @Nullable
     ServerStart of(CommandContext context, RestoreRequest request, StartCommand command, ServerStart.Wishes wishes) {
         if (!start) {
             if (port != null || log != null) {
                 throw new UsageError("--port and --log have no meaning without --start");
             }
-            return request.destination().standby() != null
-                    ? null
-                    : new ServerStart(command, programs(context), null, null, ServerStart.Stay.ONLY_TO_CORRECT, wishes);
+            return new ServerStart(command, programs(context), null, null, ServerStart.Stay.ONLY_TO_CORRECT, wishes);
         }
         StandbyOptions.refuseIf(
                 request.destination().standby() != null,
@@ -104,14 +100,18 @@ final class StartOptions {
     }
 
     static ServerStart.Means means(CommandContext context) {
-        return ServerStart.Means.of(context.site(), context.cluster(), new ServerStart.Shown() {
+        return ServerStart.Means.of(context.site(), context.cluster(), shown(context));
+    }
+
+    static ServerStart.Shown shown(CommandContext context) {
+        return new ServerStart.Shown() {
             @Override
             public <T> T during(String what, Function<Progress, T> steps) {
                 ProgressLine progress = new ProgressLine(
                         what, context.console(), context.clock(), context.site().cpu());
                 return progress.shownDuring(() -> steps.apply(progress));
             }
-        });
+        };
     }
 
     /** What {@code --json} prints if the restore itself was an earlier run's. */

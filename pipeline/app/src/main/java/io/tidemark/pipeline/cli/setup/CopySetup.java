@@ -20,7 +20,7 @@ import io.tidemark.pipeline.postgres.ConnectionSettings;
 import io.tidemark.pipeline.postgres.conninfo.Conninfo;
 import io.tidemark.pipeline.restore.config.ClusterPorts;
 import io.tidemark.pipeline.restore.config.DebianClusters;
-import io.tidemark.pipeline.restore.server.OwnPrincipalKey;
+import io.tidemark.pipeline.restore.settings.OwnPrincipalKey;
 import io.tidemark.pipeline.runtime.cluster.FirstBackup;
 import io.tidemark.pipeline.setup.ChangedConfiguration;
 import io.tidemark.pipeline.setup.LocalServer;

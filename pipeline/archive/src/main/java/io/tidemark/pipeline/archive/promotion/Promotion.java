@@ -28,6 +28,7 @@ import io.tidemark.pipeline.base.hint.ShownCommand;
 import io.tidemark.pipeline.base.host.ShellWord;
 import io.tidemark.pipeline.postgres.PostgresConnection;
 import io.tidemark.pipeline.postgres.PromotionFiles;
+import io.tidemark.pipeline.postgres.UnfinishedRestore;
 import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
 import io.tidemark.pipeline.runtime.Site;
 import io.tidemark.sinks.local.FileOwner;
@@ -88,7 +89,8 @@ public final class Promotion {
         this.sessions = WalOperations.ownServer(site, directory, cluster.connection());
     }
 
-    public Result run() {
+    /** @param lastStep runs when the standby has all commits, just before it may be promoted. It refuses by throwing */
+    public Result run(Runnable lastStep) {
         try (ReplayControl server = new ReplayControl(directory, sessions, progress)) {
             // Patroni may run its script for a server that is promoted already.
             if (order.onlyPrepares() && !server.isInRecovery()) {
@@ -105,6 +107,7 @@ public final class Promotion {
                 var first = await(Mono.zip(
                         sequential(this::requireArchiveInUse), sequential(() -> archive.lacksAfter(replayed, 1))));
                 List<Lack> givenUp = prepare(server, first.getT2());
+                lastStep.run();
                 server.putBack();
                 // Patroni does not take back a request that waits, even after another node has become the leader.
                 if (order.onlyPrepares()
@@ -138,7 +141,10 @@ public final class Promotion {
         }
         if (!server.isInRecovery()) {
             throw new RefusedForSafety(
-                    "the server on " + directory + " is a primary already", "run this command on the standby's host");
+                    "the server on " + directory + " is a primary already",
+                    Files.exists(directory.resolve(UnfinishedRestore.RUNNING_RECORD))
+                            ? ShownCommand.of("promote", "--finish") + " runs the corrections that it still needs"
+                            : "run this command on the standby's host");
         }
         // To lift the pause at a target would promote the server.
         if (Files.notExists(directory.resolve("standby.signal"))

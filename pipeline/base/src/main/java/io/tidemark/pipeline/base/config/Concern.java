@@ -22,7 +22,8 @@ public enum Concern {
             BY_ALL,
             "a promotion waits, and can make this standby a primary at any time",
             "check"),
-    RESTORE_UNFINISHED("opening", CLUSTER, BY_ALL, "a restore has not finished, and keeps clients out", "check"),
+    RESTORE_UNFINISHED(
+            "opening", CLUSTER, BY_ALL, "a restored or promoted server still needs its corrections", "check"),
     FILLING_UNFINISHED(
             "filling", CLUSTER, BY_ALL, "an instant recovery is not filled yet, and no backup can be taken", "filling"),
     FILLING_STUCK("filling", CLUSTER, BY_ALL, "the filling of an instant recovery cannot go on", "filling"),

@@ -12,7 +12,7 @@ import io.tidemark.pipeline.daemon.Systemd;
 import io.tidemark.pipeline.daemon.metrics.HostMetrics;
 import io.tidemark.pipeline.daemon.metrics.Standing;
 import io.tidemark.pipeline.postgres.PostmasterPid;
-import io.tidemark.pipeline.postgres.UnfinishedRestore;
+import io.tidemark.pipeline.restore.settings.Gate;
 import io.tidemark.pipeline.runtime.Engine;
 import io.tidemark.pipeline.runtime.FileThreads;
 import io.tidemark.pipeline.runtime.Site;
@@ -164,7 +164,7 @@ public final class ScheduledJobs implements HostMetrics.Schedules {
                 || (state == FirstBackup.State.AWAITED
                         && data != null
                         && (Files.notExists(data.resolve("postmaster.pid"))
-                                || Files.exists(data.resolve(UnfinishedRestore.GATE))
+                                || Gate.isClosed(data)
                                 || Files.exists(data.resolve("recovery.signal"))));
     }
 

@@ -5,7 +5,7 @@ import io.tidemark.pipeline.base.event.Event;
 import io.tidemark.pipeline.base.event.EventKind;
 import io.tidemark.pipeline.base.event.Severity;
 import io.tidemark.pipeline.base.failure.TidemarkException;
-import io.tidemark.pipeline.restore.server.SummarizerSetting;
+import io.tidemark.pipeline.restore.settings.SummarizerSetting;
 import io.tidemark.pipeline.runtime.Site;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -5,6 +5,9 @@ import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.plugin.protocol.Service;
 import io.tidemark.pipeline.postgres.SqlText;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -170,6 +173,21 @@ public record ClusterObject(JsonPath json) {
     public boolean loadsPgTde() {
         return json.list("spec.postgresql.shared_preload_libraries").stream()
                 .anyMatch(library -> library.element().getAsString().matches("(.*/)?pg_tde(\\.so)?"));
+    }
+
+    /** Returns the server's {@code dynamic_library_path}. Source: CloudNativePG's manual, "Image Volume Extensions". */
+    public String libraryPath() {
+        List<String> all = new ArrayList<>(List.of("$libdir"));
+        for (JsonPath extension : json.list("spec.postgresql.extensions")) {
+            List<String> own = extension.list("dynamic_library_path").stream()
+                    .map(one -> one.element().getAsString())
+                    .toList();
+            (own.isEmpty() ? List.of("lib") : own)
+                    .forEach(one -> all.add(
+                            Path.of("/extensions", extension.text("name"), one).toString()));
+        }
+        all.add(json.text("spec.postgresql.parameters.dynamic_library_path"));
+        return all.stream().filter(one -> !one.isEmpty()).collect(Collectors.joining(":"));
     }
 
     /** Returns the settings of PostgreSQL, in the form of its configuration files. */

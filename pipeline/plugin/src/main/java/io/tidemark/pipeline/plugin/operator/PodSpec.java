@@ -9,6 +9,7 @@ import io.tidemark.pipeline.plugin.cluster.JsonPath;
 import io.tidemark.pipeline.plugin.cluster.OtherSecret;
 import io.tidemark.pipeline.plugin.cluster.PodPaths;
 import io.tidemark.pipeline.plugin.protocol.Service;
+import io.tidemark.pipeline.postgres.UnfinishedRestore;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -42,6 +43,19 @@ record PodSpec(JsonObject json, String image, JsonPath resources) {
         JsonObject sidecar =
                 addServer(List.of(SCRIPTS + "/keep-running", LAUNCHER, "cnpg", "sidecar"), archive, followed);
         put(sidecar, "ports", "name", Map.of("name", "tidemark", "containerPort", METRICS_PORT, "protocol", "TCP"));
+        // No Service leads to a pod with a container that is not ready.
+        List<String> isOpen = List.of("/bin/sh", "-c", "test ! -e " + PodPaths.DATA + "/" + UnfinishedRestore.GATE);
+        sidecar.add(
+                "readinessProbe",
+                GSON.toJsonTree(Map.of(
+                        "exec",
+                        Map.of("command", isOpen),
+                        "periodSeconds",
+                        5,
+                        "timeoutSeconds",
+                        5,
+                        "failureThreshold",
+                        6)));
         put(json, "initContainers", "name", sidecar);
     }
 

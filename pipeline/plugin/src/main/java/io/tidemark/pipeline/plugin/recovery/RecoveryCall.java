@@ -8,6 +8,7 @@ import io.tidemark.pipeline.base.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.base.event.Progress;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.instant.InstantSteps;
 import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.plugin.cluster.ArchiveChoice;
 import io.tidemark.pipeline.plugin.cluster.ClusterObject;
@@ -22,6 +23,7 @@ import io.tidemark.pipeline.restore.Objection;
 import io.tidemark.pipeline.restore.Restore;
 import io.tidemark.pipeline.restore.RestoreCaller;
 import io.tidemark.pipeline.restore.RestoreOrder;
+import io.tidemark.pipeline.restore.host.ServerPrograms;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.ConfigChoice;
 import io.tidemark.pipeline.restore.request.Destination;
@@ -32,10 +34,11 @@ import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.ServerSetting;
 import io.tidemark.pipeline.restore.request.Standby;
 import io.tidemark.pipeline.restore.run.Restored;
-import io.tidemark.pipeline.restore.server.EncryptionSettings;
-import io.tidemark.pipeline.restore.start.ServerPrograms;
+import io.tidemark.pipeline.restore.settings.EncryptionSettings;
+import io.tidemark.pipeline.restore.settings.Until;
 import io.tidemark.pipeline.runtime.Occasion;
 import io.tidemark.pipeline.runtime.Site;
+import io.tidemark.pipeline.server.running.OperatorStart;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,7 +77,11 @@ public record RecoveryCall(Site site, Path data, Consumer<String> log) {
                 .forEach(removed -> log.accept("removed " + removed + ", which an earlier attempt has restored"));
         attempts.claimTablespaces();
         try (Restore restore = new Restore(
-                site, source.cluster(), order(cluster, source, target), new Answers(source.parameters(), log))) {
+                site,
+                source.cluster(),
+                order(cluster, source, target),
+                new Answers(source.parameters(), log),
+                InstantSteps::new)) {
             Restore.Planned planned = restore.plan(RunMode.APPLY);
             requireFitting(planned.plan(), cluster, target);
             Restored done = restore.run(planned, Progress.silent(), other -> requireFitting(other, cluster, target));
@@ -103,14 +110,16 @@ public record RecoveryCall(Site site, Path data, Consumer<String> log) {
                 ConfigChoice.OF_OPERATOR);
         RestoreRequest request = new RestoreRequest(
                 ClusterTarget.goal(target, source.parameters().list("branch"), site.clock()), destination);
+        ServerPrograms programs =
+                new ServerPrograms(null, null, site.engine().environment().getOrDefault("PATH", ""));
         return new RestoreOrder(
                 cluster.isReplica() ? request.asStandby(new Standby("", "")) : request,
                 new RestoreOrder.Sources(source.parameters().list("repository"), null, RestoreOrder.Saved.UNDECIDED),
                 null,
                 "",
                 List.of(),
-                new ServerPrograms(null, null, site.engine().environment().getOrDefault("PATH", "")),
-                null,
+                programs,
+                cluster.isReplica() ? plan -> List.of() : new OperatorStart(programs, cluster.libraryPath()),
                 /* takesOver= */ false,
                 null);
     }
@@ -183,7 +192,7 @@ public record RecoveryCall(Site site, Path data, Consumer<String> log) {
     /** The operator writes the configuration anew, so no line is needed that only switches an older one off. */
     private static String settings(RestorePlan plan) {
         return plan.settings().stream()
-                .filter(one -> !one.value().isEmpty() && !NOT_RETURNED.contains(one.name()))
+                .filter(one -> !one.value().isEmpty() && !NOT_RETURNED.contains(one.name()) && !Until.isMark(one))
                 .map(one -> one.line() + "\n")
                 .collect(Collectors.joining());
     }

@@ -6,7 +6,7 @@ import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration;
 import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration.Member;
 import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration.Role;
 import io.tidemark.pipeline.restore.request.ServerSetting;
-import io.tidemark.pipeline.restore.server.AutoConf;
+import io.tidemark.pipeline.restore.settings.AutoConf;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;

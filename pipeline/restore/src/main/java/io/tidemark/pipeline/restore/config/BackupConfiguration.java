@@ -3,7 +3,7 @@ package io.tidemark.pipeline.restore.config;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration;
 import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration.Member;
-import io.tidemark.pipeline.restore.server.AutoConf;
+import io.tidemark.pipeline.restore.settings.AutoConf;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

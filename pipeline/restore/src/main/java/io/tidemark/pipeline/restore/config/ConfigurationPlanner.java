@@ -15,7 +15,7 @@ import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration.Role;
 import io.tidemark.pipeline.restore.files.ManifestSurvey;
 import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.ServerSetting;
-import io.tidemark.pipeline.restore.server.AutoConf;
+import io.tidemark.pipeline.restore.settings.AutoConf;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

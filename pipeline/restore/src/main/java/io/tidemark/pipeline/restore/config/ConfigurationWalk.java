@@ -8,7 +8,7 @@ import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration;
 import io.tidemark.pipeline.restore.directory.SmallConfiguration;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.request.Destination;
-import io.tidemark.pipeline.restore.server.RoleSettings;
+import io.tidemark.pipeline.restore.settings.RoleSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.postgres.startup.ServerConfiguration;
 import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration;
-import io.tidemark.pipeline.restore.server.AutoConf;
+import io.tidemark.pipeline.restore.settings.AutoConf;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -6,7 +6,7 @@ import io.tidemark.pipeline.repository.catalog.manifest.FileMode;
 import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration;
 import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration.Member;
 import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration.Role;
-import io.tidemark.pipeline.restore.server.AutoConf;
+import io.tidemark.pipeline.restore.settings.AutoConf;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

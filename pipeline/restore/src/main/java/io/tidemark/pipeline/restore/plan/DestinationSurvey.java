@@ -33,7 +33,7 @@ import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
-import io.tidemark.pipeline.restore.server.RestoreCommandLine;
+import io.tidemark.pipeline.restore.settings.RestoreCommandLine;
 import io.tidemark.pipeline.restore.unarchived.KeptWal;
 import java.io.IOException;
 import java.nio.file.Files;

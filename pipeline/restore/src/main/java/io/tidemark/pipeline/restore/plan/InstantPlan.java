@@ -10,7 +10,7 @@ import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.InstantRecovery;
 import io.tidemark.pipeline.restore.request.Note;
-import io.tidemark.pipeline.restore.server.FillingSettings;
+import io.tidemark.pipeline.restore.settings.FillingSettings;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -69,7 +69,7 @@ record InstantPlan(InstantRecovery instant, long deferredBytes, long tablespaceB
                     + " of files");
         }
         notes.add("postgresql.auto.conf sets " + String.join(", ", FillingSettings.names(postgres))
-                + ": keep them. At its end, the filling takes out those that tidemark.filling_settings lists");
+                + ": keep them. At its end, the filling takes out those that it has added");
         return SERVER.of(notes);
     }
 }

@@ -17,7 +17,7 @@ import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
-import io.tidemark.pipeline.restore.server.RestoreCommandLine;
+import io.tidemark.pipeline.restore.settings.RestoreCommandLine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

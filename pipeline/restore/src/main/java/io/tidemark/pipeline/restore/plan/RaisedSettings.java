@@ -4,7 +4,7 @@ import io.tidemark.pipeline.base.event.Plural;
 import io.tidemark.pipeline.postgres.StandbySettings;
 import io.tidemark.pipeline.restore.draft.ReplayedSettings;
 import io.tidemark.pipeline.restore.request.ServerSetting;
-import io.tidemark.pipeline.restore.server.AutoConf;
+import io.tidemark.pipeline.restore.settings.AutoConf;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -18,14 +18,14 @@ import io.tidemark.pipeline.restore.request.OtherCluster;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.ServerSetting;
-import io.tidemark.pipeline.restore.server.AutoConf;
-import io.tidemark.pipeline.restore.server.CopyConfiguration;
-import io.tidemark.pipeline.restore.server.FillingSettings;
-import io.tidemark.pipeline.restore.server.InheritedSettings;
-import io.tidemark.pipeline.restore.server.RecoverySettings;
-import io.tidemark.pipeline.restore.server.RestoreCommandLine;
-import io.tidemark.pipeline.restore.server.SummarizerSetting;
-import io.tidemark.pipeline.restore.server.TemporarySettings;
+import io.tidemark.pipeline.restore.settings.AutoConf;
+import io.tidemark.pipeline.restore.settings.CopyConfiguration;
+import io.tidemark.pipeline.restore.settings.FillingSettings;
+import io.tidemark.pipeline.restore.settings.InheritedSettings;
+import io.tidemark.pipeline.restore.settings.RecoverySettings;
+import io.tidemark.pipeline.restore.settings.RestoreCommandLine;
+import io.tidemark.pipeline.restore.settings.SettingsOfRecovery;
+import io.tidemark.pipeline.restore.settings.SummarizerSetting;
 import io.tidemark.pipeline.restore.tde.WalOnDisk;
 import io.tidemark.pipeline.restore.unarchived.KeptWal;
 import java.io.IOException;
@@ -154,7 +154,7 @@ final class ServerPlan {
         settings = inherited.settings();
         notes.addAll(SERVER.of(inherited.notes()));
         if (!request.destination().isScratch()) {
-            TemporarySettings temporary = TemporarySettings.of(settings, inherited.overrides(), contents.autoConf());
+            SettingsOfRecovery temporary = SettingsOfRecovery.of(settings, inherited.overrides(), contents.autoConf());
             settings = temporary.settings();
             notes.addAll(SERVER.of(temporary.notes()));
         }

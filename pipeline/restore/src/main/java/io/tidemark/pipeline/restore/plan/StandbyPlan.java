@@ -6,7 +6,7 @@ import io.tidemark.pipeline.restore.draft.Draft;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.ServerSetting;
 import io.tidemark.pipeline.restore.request.Standby;
-import io.tidemark.pipeline.restore.server.RecoverySettings;
+import io.tidemark.pipeline.restore.settings.RecoverySettings;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +17,7 @@ record StandbyPlan(Standby standby, Draft draft) {
 
     /**
      * Returns the settings without any target. The connection and the slot are empty unless the user has named them;
-     * {@link io.tidemark.pipeline.restore.server.InheritedSettings} decides whether such a line is needed.
+     * {@link io.tidemark.pipeline.restore.settings.InheritedSettings} decides whether such a line is needed.
      *
      * @param stop where a recovery would need a target to stay on its timelines, which a standby must not have; null if it needs none
      */

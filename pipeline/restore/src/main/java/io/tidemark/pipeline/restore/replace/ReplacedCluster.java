@@ -15,7 +15,7 @@ import io.tidemark.pipeline.restore.files.ManifestSurvey;
 import io.tidemark.pipeline.restore.files.Places;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.request.Destination;
-import io.tidemark.pipeline.restore.server.RestoreCommandLine;
+import io.tidemark.pipeline.restore.settings.RestoreCommandLine;
 import io.tidemark.pipeline.restore.unarchived.KeptWal;
 import io.tidemark.pipeline.restore.unarchived.UnarchivedWal;
 import io.tidemark.pipeline.restore.unarchived.WalSource;

@@ -31,7 +31,7 @@ import io.tidemark.pipeline.restore.replace.DirectoryCheck;
 import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.request.RestoreFailure;
 import io.tidemark.pipeline.restore.request.SourceLost;
-import io.tidemark.pipeline.restore.server.Gate;
+import io.tidemark.pipeline.restore.settings.Gate;
 import io.tidemark.pipeline.restore.tde.FileChange;
 import io.tidemark.pipeline.restore.tde.PlainFiles;
 import io.tidemark.pipeline.restore.tde.RestoredKeys;

@@ -13,7 +13,7 @@ import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
 import io.tidemark.pipeline.repository.json.Json;
 import io.tidemark.pipeline.restore.request.KeyChoice;
 import io.tidemark.pipeline.restore.request.Note;
-import io.tidemark.pipeline.restore.server.EncryptionSettings;
+import io.tidemark.pipeline.restore.settings.EncryptionSettings;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

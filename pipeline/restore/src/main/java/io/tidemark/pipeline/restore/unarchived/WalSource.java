@@ -11,7 +11,7 @@ import io.tidemark.pipeline.restore.directory.RenamedCluster;
 import io.tidemark.pipeline.restore.files.RestoreMarker;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.request.Destination;
-import io.tidemark.pipeline.restore.server.RecoverySettings;
+import io.tidemark.pipeline.restore.settings.RecoverySettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -10,7 +10,7 @@ import io.tidemark.pipeline.restore.plan.Planner;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.RestoreSource;
-import io.tidemark.pipeline.restore.server.RestoreCommandLine;
+import io.tidemark.pipeline.restore.settings.RestoreCommandLine;
 import io.tidemark.pipeline.restore.tde.KeySources;
 import java.nio.file.Path;
 import java.security.SecureRandom;

@@ -1,9 +1,0 @@
-/**
- * Proves that restored production archives, or says that it does not.
- * Start with {@link io.tidemark.pipeline.restore.archiving.ArchiveProof}.
- * Flow: the new timeline's history file -> its status in pg_wal -> each required repository.
- */
-@NullMarked
-package io.tidemark.pipeline.restore.archiving;
-
-import org.jspecify.annotations.NullMarked;
