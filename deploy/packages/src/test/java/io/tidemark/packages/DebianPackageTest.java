@@ -61,6 +61,28 @@ final class DebianPackageTest {
         }
     }
 
+    /** The catalog says that the index was filled by another ICU, which has sorted digits as numbers. */
+    @Test
+    void serverThatSystemdStarts_hasItsIndexesRebuilt() throws IOException {
+        try (TestHost host = TestHost.start()) {
+            new Site(host).install();
+            new FirstSteps(host, "tidemark").archive();
+            host.sql("""
+                    CREATE COLLATION aged (provider = icu, locale = 'en-u-kn-true');
+                    CREATE TABLE words (word text COLLATE aged PRIMARY KEY);
+                    INSERT INTO words SELECT 'w' || i FROM generate_series(1, 20000) i;
+                    UPDATE pg_collation SET collversion = '1.2', colliculocale = 'en' WHERE collname = 'aged'""");
+            host.asPostgres("tidemark backup --checkpoint fast");
+            host.succeed("systemctl stop postgresql@15-main");
+
+            assertThat(host.asPostgres("tidemark restore --in-place")).contains("words_pkey");
+            host.succeed("systemctl start postgresql@15-main");
+            host.awaitSql(
+                    "SELECT count((SELECT word FROM words WHERE word = 'w' || i)) FROM generate_series(1, 20000) i",
+                    "20000");
+        }
+    }
+
     private static void install(TestHost host, String file) throws IOException {
         host.succeed("dpkg -i " + file);
         assertThat(host.succeed("find /etc/systemd -name 'tidemark*'"))

@@ -208,7 +208,11 @@ final class PluginCallsTest {
         assertThat(gate).exists();
 
         copy.start();
-        start("sidecar", copy.dataDirectory(), "--set=cluster.prod.connection=" + cluster.connection(copy), "--set=cluster.prod.data-directory=" + copy.dataDirectory());
+        start(
+                "sidecar",
+                copy.dataDirectory(),
+                "--set=cluster.prod.connection=" + cluster.connection(copy),
+                "--set=cluster.prod.data-directory=" + copy.dataDirectory());
         Cluster.await(copy, () -> Files.notExists(gate.getParent()), "the sidecar has opened the server");
         Hazards.requireRightOrder(copy);
     }

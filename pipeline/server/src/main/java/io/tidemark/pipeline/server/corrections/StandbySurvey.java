@@ -33,7 +33,7 @@ public record StandbySurvey(
     private static final Duration TO_PROVE = Duration.ofSeconds(2);
 
     /** A statement may wait for a lock of the old primary's, or for a key server that is away. */
-    private static final Patience PATIENCE = new Patience(TO_PROVE.multipliedBy(2), TO_PROVE.multipliedBy(2));
+    private static final Patience PATIENCE = new Patience(Duration.ofSeconds(4), Duration.ofSeconds(4));
 
     /** Only a superuser gets a row. Indexes are read in their own order, and pg_tde would not encrypt a temporary file. */
     private static final String SESSION = """

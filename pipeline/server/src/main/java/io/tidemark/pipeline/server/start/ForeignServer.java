@@ -40,9 +40,9 @@ public final class ForeignServer {
         var unused = asSuperuser()
                 .in(
                         null,
-                        session -> value.set(await(session.query("SELECT " + expression))
+                        session -> value.set(String.valueOf(await(session.query("SELECT " + expression))
                                 .single()
-                                .text(0)));
+                                .text(0))));
         return String.valueOf(value.get());
     }
 
