@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.pipeline.demo.scratch.PostgresServer;
+import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -127,6 +129,65 @@ final class PromotedStandbyTest {
         }
         assertThat(cluster.run("promote", onStandby("--finish")).said()).contains("words_pkey");
         Hazards.requireRightOrder(standby);
+    }
+
+    @Test
+    void textInsideOtherTypes_isCorrectedToo_andAReaderDoesNotHoldThatUp() throws Exception {
+        List<String> values = List.of(
+                "ROW(w, 1)::pair", "ARRAY[ROW(w, 1)::pair]", "span(w, w, '[]')", "span_multirange(span(w, w, '[]'))");
+        String words = " FROM (" + Hazards.WORDS + " LIMIT 3000) words (w)";
+        StringBuilder tables = new StringBuilder("""
+                TRUNCATE words, shelves; CREATE TYPE pair AS (a text COLLATE aged, n int); CREATE TYPE span AS RANGE (subtype = text, collation = aged);
+                CREATE TABLE plain (during int4range, doc jsonb); CREATE INDEX ON plain USING gist (during); CREATE INDEX ON plain USING gin (doc);
+                CREATE TABLE parted (v pair) PARTITION BY RANGE (v); CREATE TABLE rest PARTITION OF parted DEFAULT;
+                CREATE TABLE first PARTITION OF parted FOR VALUES FROM (MINVALUE) TO ('(c500,1)'); INSERT INTO parted SELECT ROW(w, 1)::pair %1$s;
+                CREATE TABLE mails AS SELECT w COLLATE aged AS v %1$s; CREATE UNIQUE INDEX ON mails (lower(v), length(v) DESC) WHERE v <> '';
+                """.formatted(words));
+        for (int i = 0; i < values.size(); i++) {
+            tables.append("CREATE TABLE t%1$d AS SELECT %2$s AS v %3$s; CREATE INDEX ON t%1$d (v);"
+                    .formatted(i, values.get(i), words));
+        }
+        hazards.sortInAnotherOrder(tables.toString());
+        replacePrimaryByStandby();
+
+        try (Connection reader = standby.connect()) {
+            Cluster.execute(reader, "BEGIN; SELECT count(*) FROM t0");
+            assertThat(promote())
+                    .contains("public.mails_lower_length_idx", "was ended")
+                    .doesNotContain("plain_");
+        }
+
+        try (Connection session = standby.connect()) {
+            Cluster.execute(session, "SET enable_seqscan = off; SET jit = off");
+            for (int i = 0; i < values.size(); i++) {
+                assertThat(Cluster.text(
+                                session,
+                                "SELECT count((SELECT v FROM t" + i + " WHERE v = " + values.get(i) + "))" + words))
+                        .as(values.get(i))
+                        .isEqualTo("3000");
+            }
+            assertThat(
+                            Cluster.text(
+                                    session,
+                                    "SELECT (SELECT count(*) FROM parted WHERE v < '(c500,1)'::pair) + count(*) FROM parted WHERE v >= '(c500,1)'::pair"))
+                    .isEqualTo("3000");
+        }
+    }
+
+    @Test
+    void linesOfAGate_thatAlterSystemHasCopiedToAStandby_goAtItsPromotion() throws Exception {
+        replacePrimaryByStandby();
+        try (Connection session = standby.connect()) {
+            Files.writeString(
+                    standby.dataDirectory().resolve("postgresql.auto.conf"),
+                    "default_transaction_read_only = 'ON'\ntidemark_until_open.default_transaction_read_only = 'ON'\n",
+                    StandardOpenOption.APPEND);
+            Cluster.execute(session, "SELECT pg_reload_conf()");
+        }
+
+        assertThat(cluster.run("promote", onStandby()).said()).doesNotContain("note");
+
+        assertThat(value("SHOW transaction_read_only")).isEqualTo("off");
     }
 
     @Test

@@ -21,7 +21,7 @@ public final class UnfinishedRestore {
     public static final String RECORD = DIRECTORY + "/pgsql_tmp.json";
 
     /** The same for a server that is corrected while it runs. */
-    public static final String RUNNING_RECORD = DIRECTORY + "/pgsql_tmp.running.json";
+    public static final String ONLINE_RECORD = DIRECTORY + "/pgsql_tmp.online.json";
 
     /** Is locked by the process that works that record off. */
     public static final String LOCK = DIRECTORY + "/pgsql_tmp.lock";

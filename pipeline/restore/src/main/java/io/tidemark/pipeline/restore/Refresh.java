@@ -245,7 +245,7 @@ final class Refresh {
         requireNobodyElses(changed);
         ClusterPorts ports = new ClusterPorts(site.configuration());
         ports.requireFree(cluster);
-        if (start.isAskedFor()) {
+        if (start.startsServer()) {
             start.port(plan).ifPresent(port -> ports.requireFree(cluster, port));
         }
     }

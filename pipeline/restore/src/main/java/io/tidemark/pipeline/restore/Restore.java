@@ -151,7 +151,7 @@ public final class Restore implements AutoCloseable {
         }
         InstantRefusals.requirePossible(plan, mode);
         order.start().requirePossible(plan);
-        if (!order.start().isAskedFor()) {
+        if (!order.start().startsServer()) {
             PatroniSigns.requireTargetSafe(plan);
         }
         if (!order.takesOver()) {
@@ -251,7 +251,7 @@ public final class Restore implements AutoCloseable {
         if (order.takesOver()) {
             new OldHost(plan).requireStillSilent();
         }
-        return order.start().blockClients(plan);
+        return order.start().prepareFirstStart(plan);
     }
 
     /** A copy may come from a repository that this host can only read. */

@@ -7,7 +7,7 @@ import java.util.Optional;
 /** The part of a restore that depends on who starts its server. The methods block. */
 public interface ServerSteps {
     /** Returns whether the restore's own process starts the server for clients. */
-    default boolean isAskedFor() {
+    default boolean startsServer() {
         return false;
     }
 
@@ -20,9 +20,9 @@ public interface ServerSteps {
     default void requirePossible(RestorePlan plan) {}
 
     /**
-     * Closes the server unless it is proved to need no correction. The files are complete, but {@code pg_control} does not have its name yet.
+     * Closes the server unless it is proved to need no correction. The files are complete, but {@code pg_control} still has its temporary name, so the server cannot start.
      *
      * @return what the user should know
      */
-    List<String> blockClients(RestorePlan plan);
+    List<String> prepareFirstStart(RestorePlan plan);
 }

@@ -1,6 +1,6 @@
 /**
  * What happens to a server between its restore or its promotion and its first client.
- * Start with {@code start.ServerStart} for a restore, and with {@code running.Failover} for a promotion. Both use {@code corrections.Corrections}.
+ * Start with {@code start.ServerStart} for a restore, and with {@code online.CheckedPromotion} for a promotion. Both use {@code corrections.Corrections}.
  */
 @NullMarked
 package io.tidemark.pipeline.server;

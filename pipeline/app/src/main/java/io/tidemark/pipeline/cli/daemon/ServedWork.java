@@ -15,7 +15,7 @@ import io.tidemark.pipeline.daemon.protocol.Call;
 import io.tidemark.pipeline.daemon.protocol.CallOutcome;
 import io.tidemark.pipeline.daemon.protocol.CallerOutput;
 import io.tidemark.pipeline.daemon.schedule.ScheduledJobs;
-import io.tidemark.pipeline.daemon.service.ClosedServers;
+import io.tidemark.pipeline.daemon.service.CorrectionWatcher;
 import io.tidemark.pipeline.daemon.service.InForce;
 import io.tidemark.pipeline.daemon.service.KeysAhead;
 import io.tidemark.pipeline.daemon.service.OtherServices;
@@ -105,7 +105,8 @@ final class ServedWork implements DaemonWork {
             notifications.follow(next.site());
         }
         keysAhead.update(KeysAhead.start(next.site()));
-        afterRestores.update(Disposables.composite(Summarizers.watch(next.site()), ClosedServers.watch(next.site())));
+        afterRestores.update(
+                Disposables.composite(Summarizers.watch(next.site()), CorrectionWatcher.watch(next.site())));
         Served now = served;
         if (now == null) {
             InForce<Service> first = new InForce<>(next);

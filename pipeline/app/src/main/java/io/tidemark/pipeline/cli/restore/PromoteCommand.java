@@ -22,7 +22,7 @@ import io.tidemark.pipeline.keys.provider.FetchedKey;
 import io.tidemark.pipeline.repository.json.Json;
 import io.tidemark.pipeline.runtime.Site;
 import io.tidemark.pipeline.runtime.report.Printable;
-import io.tidemark.pipeline.server.running.Failover;
+import io.tidemark.pipeline.server.online.CheckedPromotion;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,7 +50,7 @@ public final class PromoteCommand implements Verb {
     @Option(
             names = "--force",
             description =
-                    "Promote even if commits are missing, and say which. Also ends the wait of an earlier promotion.")
+                    "Promote even if commits are missing, and say which. Lets writers in even if indexes are out of order. Also ends the wait of an earlier promotion.")
     boolean force;
 
     @Option(names = "--prepare-only", description = "Do everything but the promotion itself: Patroni's pre_promote.")
@@ -85,12 +85,12 @@ public final class PromoteCommand implements Verb {
     @Override
     public ExitCode run(CommandContext context) {
         Promotion.Order order = order();
-        Failover failover = new Failover(
+        CheckedPromotion promotion = new CheckedPromotion(
                 context.site(),
                 context.cluster(),
                 line -> context.console().err().println(Printable.of(line)));
         if (finish) {
-            finish(context, failover);
+            finish(context, promotion);
             return ExitCode.DONE;
         }
         Optional<ExitCode> ofDaemon = !standby && !force && isKeyServerAway(context)
@@ -99,7 +99,7 @@ public final class PromoteCommand implements Verb {
         if (ofDaemon.isPresent()) {
             return ofDaemon.get();
         }
-        Failover.Result result = failover.promote(order);
+        CheckedPromotion.Result result = promotion.promote(order);
         if (json) {
             context.console().out().json(result);
         } else {
@@ -111,13 +111,13 @@ public final class PromoteCommand implements Verb {
     /** What {@code --finish --json} prints. */
     record Finished(boolean checked, @Message List<String> notes) {}
 
-    private void finish(CommandContext context, Failover failover) {
+    private void finish(CommandContext context, CheckedPromotion promotion) {
         if (prepareOnly) {
             throw new UsageError(
                     "--finish is for after the promotion, and --prepare-only for before it", "give one of them");
         }
         List<String> notes =
-                force ? failover.openUnchecked() : StartOptions.shown(context).during("indexes", failover::finish);
+                force ? promotion.openUnchecked() : StartOptions.shown(context).during("indexes", promotion::finish);
         if (json) {
             context.console().out().json(new Finished(!force, notes));
         } else {
@@ -125,7 +125,7 @@ public final class PromoteCommand implements Verb {
             text.println(
                     force
                             ? "open      without a check"
-                            : "open      with the indexes and partitions of this host's collations");
+                            : "open      indexes and partitions match this host's collations");
             notes(notes).forEach(text::println);
         }
     }
@@ -142,7 +142,7 @@ public final class PromoteCommand implements Verb {
                 DurationOption.read("--timeout", timeout));
     }
 
-    private static List<String> text(Failover.Result whole) {
+    private static List<String> text(CheckedPromotion.Result whole) {
         Promotion.Result result = whole.promotion();
         List<String> lines = new ArrayList<>(List.of((result.promoted() ? "promoted  at " : "ready     at ")
                 + result.replayed()
@@ -205,8 +205,8 @@ public final class PromoteCommand implements Verb {
     public void runInDaemon(Site site, ClusterSettings cluster, ClusterHints hints, CallerOutput output) {
         output.say(
                 "tidemark: note: the key server does not answer, so the daemon does this with the key in its memory");
-        Failover.Result result =
-                new Failover(site, cluster, line -> output.say(hints.in(Printable.of(line)))).promote(order());
+        CheckedPromotion.Result result =
+                new CheckedPromotion(site, cluster, line -> output.say(hints.in(Printable.of(line)))).promote(order());
         if (json) {
             output.print(Json.of(result, hints));
         } else {

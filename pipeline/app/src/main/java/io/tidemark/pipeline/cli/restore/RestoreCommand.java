@@ -37,7 +37,7 @@ import io.tidemark.pipeline.restore.settings.Gate;
 import io.tidemark.pipeline.restore.time.TimeReader;
 import io.tidemark.pipeline.runtime.report.Printable;
 import io.tidemark.pipeline.search.before.UndoneStatement;
-import io.tidemark.pipeline.server.running.StandbyStart;
+import io.tidemark.pipeline.server.online.StandbySteps;
 import io.tidemark.pipeline.server.start.ServerStart;
 import io.tidemark.pipeline.server.start.TimeEstimate;
 import java.time.Duration;
@@ -298,7 +298,7 @@ public final class RestoreCommand implements Verb, GroupedOptions {
                 leader,
                 creation.keysOf(request),
                 starting.programs(context),
-                request.destination().standby() == null ? start : new StandbyStart(),
+                request.destination().standby() == null ? start : new StandbySteps(),
                 takeOver,
                 asked.become);
         return new Ordered(order, start);

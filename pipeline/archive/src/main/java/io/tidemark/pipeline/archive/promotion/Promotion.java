@@ -142,7 +142,7 @@ public final class Promotion {
         if (!server.isInRecovery()) {
             throw new RefusedForSafety(
                     "the server on " + directory + " is a primary already",
-                    Files.exists(directory.resolve(UnfinishedRestore.RUNNING_RECORD))
+                    Files.exists(directory.resolve(UnfinishedRestore.ONLINE_RECORD))
                             ? ShownCommand.of("promote", "--finish") + " runs the corrections that it still needs"
                             : "run this command on the standby's host");
         }

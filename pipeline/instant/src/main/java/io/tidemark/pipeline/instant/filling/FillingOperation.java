@@ -21,7 +21,7 @@ import io.tidemark.pipeline.repository.filling.FillingRecord;
 import io.tidemark.pipeline.repository.filling.FillingStatus;
 import io.tidemark.pipeline.restore.directory.RenamedCluster;
 import io.tidemark.pipeline.restore.host.FileSystemProgram;
-import io.tidemark.pipeline.restore.settings.Until;
+import io.tidemark.pipeline.restore.settings.TemporaryUntil;
 import io.tidemark.pipeline.runtime.Site;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -279,7 +279,7 @@ public final class FillingOperation {
 
     /** Returns a sentence if the claim may be left. The directory becomes an ordinary one in any case, because backups wait for that. */
     private Optional<String> end() throws IOException {
-        Until.FILLED.removeIn(filling.dataDirectory());
+        TemporaryUntil.FILLED.removeIn(filling.dataDirectory());
         // Without the exchanged link, an earlier clean-up has released the claim, or the record is not this
         // directory's.
         Optional<String> left = filling.isExchanged() ? release() : Optional.empty();
@@ -350,7 +350,7 @@ public final class FillingOperation {
             removal.removeStray(site.files());
             if (isStray) {
                 // The rewind has copied the filling's settings too.
-                Until.FILLED.removeIn(filling.dataDirectory());
+                TemporaryUntil.FILLED.removeIn(filling.dataDirectory());
             }
             return List.of();
         });

@@ -35,10 +35,10 @@ import io.tidemark.pipeline.restore.request.ServerSetting;
 import io.tidemark.pipeline.restore.request.Standby;
 import io.tidemark.pipeline.restore.run.Restored;
 import io.tidemark.pipeline.restore.settings.EncryptionSettings;
-import io.tidemark.pipeline.restore.settings.Until;
+import io.tidemark.pipeline.restore.settings.TemporaryUntil;
 import io.tidemark.pipeline.runtime.Occasion;
 import io.tidemark.pipeline.runtime.Site;
-import io.tidemark.pipeline.server.running.OperatorStart;
+import io.tidemark.pipeline.server.online.CloudNativePgSteps;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -119,7 +119,7 @@ public record RecoveryCall(Site site, Path data, Consumer<String> log) {
                 "",
                 List.of(),
                 programs,
-                cluster.isReplica() ? plan -> List.of() : new OperatorStart(programs, cluster.libraryPath()),
+                cluster.isReplica() ? plan -> List.of() : new CloudNativePgSteps(programs, cluster.libraryPath()),
                 /* takesOver= */ false,
                 null);
     }
@@ -192,7 +192,8 @@ public record RecoveryCall(Site site, Path data, Consumer<String> log) {
     /** The operator writes the configuration anew, so no line is needed that only switches an older one off. */
     private static String settings(RestorePlan plan) {
         return plan.settings().stream()
-                .filter(one -> !one.value().isEmpty() && !NOT_RETURNED.contains(one.name()) && !Until.isMark(one))
+                .filter(one ->
+                        !one.value().isEmpty() && !NOT_RETURNED.contains(one.name()) && !TemporaryUntil.isMark(one))
                 .map(one -> one.line() + "\n")
                 .collect(Collectors.joining());
     }

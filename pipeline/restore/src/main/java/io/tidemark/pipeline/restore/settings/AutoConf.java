@@ -51,7 +51,7 @@ public final class AutoConf {
     public static Rewritten rewrite(byte[] old, List<ServerSetting> settings, Set<String> unwanted, String heading) {
         StringBuilder content = new StringBuilder(old.length + 1024);
         List<String> removed = new ArrayList<>();
-        String text = Until.OPEN.without(new String(old, StandardCharsets.ISO_8859_1));
+        String text = TemporaryUntil.OPEN.without(new String(old, StandardCharsets.ISO_8859_1));
         for (int at = 0; at < text.length(); ) {
             int newline = text.indexOf('\n', at);
             int end = newline < 0 ? text.length() : newline;
@@ -76,7 +76,7 @@ public final class AutoConf {
         return SettingsOfRecovery.OF_RECOVERY.contains(setting.name())
                 || FillingSettings.NEEDED.contains(setting)
                 || setting.equals(SummarizerSetting.PAUSED)
-                || Until.isMark(setting);
+                || TemporaryUntil.isMark(setting);
     }
 
     /** Returns whether a file gives a setting exactly this value. */

@@ -43,7 +43,7 @@ public final class FillingSettings {
         all.addAll(added);
         added.stream()
                 .filter(one -> !AutoConf.has(autoConf, one))
-                .map(Until.FILLED::mark)
+                .map(TemporaryUntil.FILLED::mark)
                 .forEach(all::add);
         return all;
     }

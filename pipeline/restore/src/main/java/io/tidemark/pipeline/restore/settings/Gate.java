@@ -2,10 +2,12 @@ package io.tidemark.pipeline.restore.settings;
 
 import static java.util.Objects.requireNonNull;
 
+import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.postgres.UnfinishedRestore;
 import io.tidemark.pipeline.repository.stage.DurableFile;
 import io.tidemark.pipeline.repository.stage.SmallFile;
 import io.tidemark.pipeline.restore.directory.DirectoryTree;
+import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.request.ServerSetting;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -19,17 +21,17 @@ import java.util.stream.Stream;
  * Settings that keep clients and background workers from using a restored or promoted server before it is right. They are in a file that
  * {@code postgresql.auto.conf} includes, so they hold however the server is started. {@code pg_basebackup} and {@code pg_rewind} do not copy that file.
  *
- * <p>{@code ALTER SYSTEM} copies included lines into {@code postgresql.auto.conf}. So they have their marks of {@link Until#OPEN}, and each value is spelt as no
- * person would spell it, so that no line of the user's equals it.
+ * <p>{@code ALTER SYSTEM} copies included lines into {@code postgresql.auto.conf}. So they have their marks of {@link TemporaryUntil#OPEN}, and each value has an unusual
+ * spelling, such as {@code ON} or {@code 00}, so that no line of the user's equals it.
  */
 public final class Gate {
     private static final ServerSetting NO_SUBSCRIPTIONS = new ServerSetting("max_logical_replication_workers", "00");
     private static final ServerSetting NO_WRITES = new ServerSetting("default_transaction_read_only", "ON");
 
-    /** Refuses logins, and ends with a reload. */
+    /** Refuses logins. A reload opens it. */
     public static final Gate NO_LOGINS = new Gate(refusingLogins());
 
-    /** Also starts no background worker, because these need no login. It ends with a restart. A hot standby would need the origin's number of workers. */
+    /** Also starts no background worker, because these need no login. Only a restart opens it. A hot standby would need the origin's number of workers. */
     public static final Gate NO_LOGINS_OR_WORKERS = new Gate(Stream.concat(
             refusingLogins(),
             Stream.of(
@@ -38,8 +40,15 @@ public final class Gate {
                     new ServerSetting("hot_standby", "OFF"),
                     new ServerSetting("autovacuum", "OFF"))));
 
-    /** Admits readers, also after a promotion. It ends with a restart. */
+    /** Admits readers, also after a promotion. Only a restart opens it. */
     public static final Gate READ_ONLY = new Gate(Stream.of(NO_SUBSCRIPTIONS, NO_WRITES));
+
+    /** Has no setting of its own. */
+    public static final Gate NONE = new Gate(Stream.empty());
+
+    /** An expression of SQL that is true once the server has read a gate of {@link #readOnly}. */
+    public static final String IS_READ_ONLY =
+            "current_setting('" + TemporaryUntil.OPEN.mark(NO_WRITES).name() + "', true) = '" + NO_WRITES.value() + "'";
 
     /** The options of a connection with which a superuser gets in. */
     public static final String PASS = "-c session_preload_libraries= -c local_preload_libraries=";
@@ -85,12 +94,13 @@ public final class Gate {
     public void close(Path dataDirectory) throws IOException {
         write(dataDirectory.resolve(UnfinishedRestore.GATE), marked(settings));
         AutoConfFile.change(
-                dataDirectory, text -> Until.OPEN.without(text).stripTrailing() + "\n" + marked(List.of(INCLUDE)));
+                dataDirectory,
+                text -> TemporaryUntil.OPEN.without(text).stripTrailing() + "\n" + marked(List.of(INCLUDE)));
     }
 
     private static String marked(List<ServerSetting> settings) {
         return settings.stream()
-                .map(one -> one.line() + "\n" + Until.OPEN.mark(one).line() + "\n")
+                .map(one -> one.line() + "\n" + TemporaryUntil.OPEN.mark(one).line() + "\n")
                 .collect(Collectors.joining());
     }
 
@@ -109,7 +119,7 @@ public final class Gate {
 
     /** Takes any gate out of the configuration. Blocks. */
     public static void open(Path dataDirectory) throws IOException {
-        Until.OPEN.removeIn(dataDirectory);
+        TemporaryUntil.OPEN.removeIn(dataDirectory);
         Files.deleteIfExists(dataDirectory.resolve(UnfinishedRestore.GATE));
     }
 
@@ -121,6 +131,12 @@ public final class Gate {
             DirectoryTree.remove(directory);
             DurableFile.syncDirectoryOf(directory);
         }
+    }
+
+    /** Returns whether {@code postgresql.auto.conf} has any line of a gate, even without the gate's own file. Blocks. */
+    public static boolean hasLinesIn(Path dataDirectory) throws IOException {
+        Path file = RestoredPaths.AUTO_CONF.under(dataDirectory);
+        return Files.exists(file) && TemporaryUntil.OPEN.isIn(WholeFile.SETTINGS.text(file));
     }
 
     public static boolean isClosed(Path dataDirectory) {

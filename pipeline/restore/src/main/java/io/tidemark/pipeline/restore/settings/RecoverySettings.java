@@ -68,7 +68,7 @@ public final class RecoverySettings {
         // a delay would slow the recovery down, and the origin's commands work on the origin's archive
         settings.add(new ServerSetting("recovery_min_apply_delay", "0"));
         settings.add(new ServerSetting("archive_cleanup_command", ""));
-        settings.add(new ServerSetting("recovery_end_command", Until.AT_PROMOTION));
+        settings.add(new ServerSetting("recovery_end_command", TemporaryUntil.AT_PROMOTION));
         if (request.destination().lineage() == Destination.Lineage.COPY) {
             settings.addAll(OF_COPIES);
             // replay makes new tablespaces as directories in pg_tblspc; without this setting no server starts that
@@ -105,8 +105,8 @@ public final class RecoverySettings {
         for (ServerSetting one : ofCopy) {
             if (one.name().equals("restore_command")) {
                 ServerSetting skipping = new ServerSetting(one.name(), taken + one.value());
-                all.addAll(List.of(skipping, Until.PROMOTION.mark(skipping)));
-            } else if (one.value().equals(Until.AT_PROMOTION)) {
+                all.addAll(List.of(skipping, TemporaryUntil.PROMOTION.mark(skipping)));
+            } else if (one.value().equals(TemporaryUntil.AT_PROMOTION)) {
                 all.add(new ServerSetting(one.name(), one.value() + " && kill -HUP $(head -n 1 postmaster.pid)"));
             } else if (cluster.settings().stream().noneMatch(own -> own.name().equals(one.name()))) {
                 all.add(one);

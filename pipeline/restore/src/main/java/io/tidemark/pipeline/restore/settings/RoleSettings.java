@@ -29,7 +29,7 @@ public record RoleSettings(
     }
 
     public String fit(String autoConf, Was was) {
-        String text = Until.PROMOTION.without(Until.FILLED.without(autoConf));
+        String text = TemporaryUntil.PROMOTION.without(TemporaryUntil.FILLED.without(autoConf));
         if (destination.lineage() == Destination.Lineage.COPY) {
             return text;
         }

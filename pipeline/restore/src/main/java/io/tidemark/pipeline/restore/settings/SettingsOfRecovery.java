@@ -57,7 +57,7 @@ public record SettingsOfRecovery(List<ServerSetting> settings, List<String> note
                 Stream.concat(
                                 planned.stream(),
                                 Stream.concat(overrides.stream(), passing.stream())
-                                        .map(Until.PROMOTION::mark))
+                                        .map(TemporaryUntil.PROMOTION::mark))
                         .toList(),
                 notes);
     }

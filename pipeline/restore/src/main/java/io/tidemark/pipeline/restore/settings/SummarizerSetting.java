@@ -60,7 +60,7 @@ public record SummarizerSetting(List<ServerSetting> settings, List<String> notes
      */
     public static SummarizerSetting of(int postgres, Recovery recovery, List<String> configuration, Known files) {
         String value = AutoConf.line(NAME, configuration).map(AutoConf::value).orElse(null);
-        if (PAUSED.value().equals(value) && configuration.stream().anyMatch(Until.NEW_WAL::isIn)) {
+        if (PAUSED.value().equals(value) && configuration.stream().anyMatch(TemporaryUntil.OLD_WAL_GONE::isIn)) {
             // The backup was taken during the pause of an earlier restore.
             return paused();
         }
@@ -78,7 +78,7 @@ public record SummarizerSetting(List<ServerSetting> settings, List<String> notes
 
     private static SummarizerSetting paused() {
         return new SummarizerSetting(
-                List.of(PAUSED, Until.NEW_WAL.mark(PAUSED)),
+                List.of(PAUSED, TemporaryUntil.OLD_WAL_GONE.mark(PAUSED)),
                 List.of(
                         "summarize_wal is off for this recovery. Tidemark's daemon switches it on again when pg_wal has only segments of"
                                 + " the server's new timeline"));
@@ -87,12 +87,12 @@ public record SummarizerSetting(List<ServerSetting> settings, List<String> notes
     /** Ends the pause in a running server if that is safe, and returns whether it has. Blocks. */
     public static boolean resume(Path dataDirectory) throws IOException {
         Path file = RestoredPaths.AUTO_CONF.under(dataDirectory);
-        boolean isPaused = Files.exists(file) && Until.NEW_WAL.isIn(WholeFile.SETTINGS.text(file));
+        boolean isPaused = Files.exists(file) && TemporaryUntil.OLD_WAL_GONE.isIn(WholeFile.SETTINGS.text(file));
         Long server = isPaused ? RunningServer.on(dataDirectory).orElse(null) : null;
         if (server == null || !isSafe(dataDirectory)) {
             return false;
         }
-        Until.NEW_WAL.removeIn(dataDirectory);
+        TemporaryUntil.OLD_WAL_GONE.removeIn(dataDirectory);
         return ShortProgram.answer(List.of("sh", "-c", "kill -s HUP \"$0\"", server.toString()), Map.of())
                 .isPresent();
     }

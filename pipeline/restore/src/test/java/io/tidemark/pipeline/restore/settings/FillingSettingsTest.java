@@ -33,7 +33,7 @@ final class FillingSettingsTest {
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
         assertThat(FillingSettings.NEEDED).allMatch(setting -> AutoConf.has(read(file), setting));
 
-        Until.FILLED.removeIn(data);
+        TemporaryUntil.FILLED.removeIn(data);
 
         assertThat(file).hasContent(origin + "# restored\n");
         assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-r-----"));
@@ -44,8 +44,8 @@ final class FillingSettingsTest {
     void lineThatTheOriginOrTheRecoveryHasToo_stays_alsoIfTheEndIsRepeated() throws IOException {
         Path file = restored("fsync = 'on'\n", new ServerSetting("recovery_prefetch", "off"));
 
-        Until.FILLED.removeIn(data);
-        Until.FILLED.removeIn(data);
+        TemporaryUntil.FILLED.removeIn(data);
+        TemporaryUntil.FILLED.removeIn(data);
 
         assertThat(file).hasContent("# restored\nrecovery_prefetch = 'off'\nfsync = 'on'\n");
     }
@@ -54,7 +54,7 @@ final class FillingSettingsTest {
     void fillingOfAnEarlierRelease_keepsItsLines_becauseTheyMayBeTheOrigins() throws IOException {
         Path file = Files.writeString(data.resolve("postgresql.auto.conf"), "fsync = 'on'\n");
 
-        Until.FILLED.removeIn(data);
+        TemporaryUntil.FILLED.removeIn(data);
 
         assertThat(file).hasContent("fsync = 'on'\n");
     }

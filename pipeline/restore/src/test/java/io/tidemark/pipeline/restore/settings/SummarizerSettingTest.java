@@ -34,7 +34,7 @@ final class SummarizerSettingTest {
             int notes) {
         SummarizerSetting found = SummarizerSetting.of(postgres, recovery, List.of(line + "\n"), files);
 
-        assertThat(found.settings()).filteredOn(Until::isMark).hasSize(notes);
+        assertThat(found.settings()).filteredOn(TemporaryUntil::isMark).hasSize(notes);
         assertThat(found.settings())
                 .filteredOn(setting -> setting.name().equals("summarize_wal"))
                 .hasSize(settings)
@@ -56,13 +56,13 @@ final class SummarizerSettingTest {
                 .content();
 
         assertThat(AutoConf.has(paused, SummarizerSetting.PAUSED)).isTrue();
-        assertThat(Until.NEW_WAL.without(paused)).isEqualTo(origin + "# restored\n");
+        assertThat(TemporaryUntil.OLD_WAL_GONE.without(paused)).isEqualTo(origin + "# restored\n");
     }
 
     @ParameterizedTest
     @EnumSource
     void pauseThatTheBackupHas_goesOn_andIsNamed(SummarizerSetting.Recovery recovery) {
-        List<String> lines = List.of("summarize_wal = 'OFF'", "tidemark_until_new_wal.summarize_wal = 'OFF'");
+        List<String> lines = List.of("summarize_wal = 'OFF'", "tidemark_until_old_wal_gone.summarize_wal = 'OFF'");
 
         SummarizerSetting found = SummarizerSetting.of(
                 17, recovery, List.of(String.join("\n", lines)), SummarizerSetting.Known.ALL_KNOWN);

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -24,8 +25,9 @@ import java.util.stream.Stream;
  * rebuilt, and so are B-trees without amcheck. Then it corrects {@link RangePartitions}. The new version is recorded last, so an interrupted run can be repeated. Blocks.
  *
  * @param session a superuser's
+ * @param isClosed whether all writers wait for this. A reader that holds up a rebuild is ended then
  */
-record ChangedCollations(PostgresConnection session, String database, Progress progress) {
+record ChangedCollations(PostgresConnection session, String database, Progress progress, BooleanSupplier isClosed) {
     /**
      * Each row has the OID of a collation, a text for people, and the statement that records this host's version. The C library musl has no version, and
      * REFRESH refuses a change from or to none.
@@ -44,15 +46,38 @@ record ChangedCollations(PostgresConnection session, String database, Progress p
             UNION ALL SELECT unnest(partcollation) FROM pg_partitioned_table) OFFSET 0) c, pg_collation_actual_version(c.oid) here
         WHERE collversion IS DISTINCT FROM here""";
 
-    /** Nothing records that an expression, or the comparison of a type such as jsonb, uses the default collation. */
+    /**
+     * An index names only the collations of its own columns. So this finds the types that compare text inside: jsonb, composite types and ranges, and all that are
+     * made of those. Nothing records that an expression uses the default collation.
+     */
     private static final String INDEXES = """
-            SELECT indexrelid, indexrelid::regclass, amname = 'btree', indexprs IS NOT NULL OR indpred IS NOT NULL, pg_relation_size(indexrelid)
-            FROM pg_index JOIN pg_class c ON c.oid = indexrelid JOIN pg_am a ON a.oid = relam, CAST('%s' AS oid[]) changed
-            WHERE relkind = 'i' AND relpersistence <> 't' AND indisvalid AND (indcollation::oid[] && changed
+            WITH RECURSIVE parts (whole, part, collation_) AS (
+                SELECT reltype, atttypid, attcollation FROM pg_attribute JOIN pg_class c ON c.oid = attrelid WHERE reltype <> 0 AND attnum > 0
+                UNION ALL SELECT unnest(ARRAY[rngtypid, rngmultitypid]), rngsubtype, rngcollation FROM pg_range
+                UNION ALL SELECT oid, greatest(typelem, typbasetype), 0 FROM pg_type WHERE typelem <> 0 OR typbasetype <> 0
+                UNION ALL SELECT 'jsonb'::regtype, 0, 100),
+              types (oid) AS (SELECT whole FROM parts WHERE collation_ = ANY ('%1$s') UNION SELECT whole FROM parts JOIN types ON part = types.oid)
+            SELECT indexrelid, indexrelid::regclass, amname = 'btree', computes, pg_relation_size(indexrelid)
+              FROM pg_index JOIN pg_class c ON c.oid = indexrelid JOIN pg_am a ON a.oid = relam, CAST('%1$s' AS oid[]) changed,
+                CAST(indexprs IS NOT NULL OR indpred IS NOT NULL AS boolean) computes
+              WHERE relkind = 'i' AND relpersistence <> 't' AND indisvalid AND (indcollation::oid[] && changed
                 OR indexrelid IN (SELECT objid FROM pg_depend WHERE refclassid = 'pg_collation'::regclass AND refobjid = ANY (changed))
-                OR 100 = ANY (changed) AND (indexprs IS NOT NULL OR indpred IS NOT NULL OR amname = 'btree'
-                    AND indclass::oid[] && ARRAY(SELECT oid FROM pg_opclass WHERE opcname IN ('jsonb_ops', 'record_ops'))))
-            ORDER BY 1""";
+                OR computes AND (100 = ANY (changed) OR EXISTS (SELECT FROM pg_attribute WHERE attrelid IN (indrelid, indexrelid)
+                  AND (attcollation = ANY (changed) OR atttypid IN (TABLE types))))
+                OR indclass::oid[] && %2$s AND EXISTS (SELECT FROM pg_attribute
+                  WHERE attrelid = indrelid AND attnum = ANY (indkey) AND atttypid IN (TABLE types)))
+              ORDER BY 1""";
+
+    /** The operator classes that compare the parts of a value. Those of jsonb do so only in a B-tree, which has the OID 403. */
+    static final String OF_PARTS = """
+            ARRAY(SELECT o.oid FROM pg_opclass o JOIN pg_type t ON t.oid = opcintype WHERE typtype = 'p' OR t.oid = 'jsonb'::regtype AND opcmethod = 403)""";
+
+    /** Those that hold any lock on an index, or on its table. */
+    private static final String END_SESSIONS = """
+            SELECT pid, pg_terminate_backend(pid, 5000) FROM (SELECT DISTINCT pid FROM pg_locks JOIN pg_index ON relation IN (indexrelid, indrelid)
+              WHERE indexrelid = %d AND database = (SELECT oid FROM pg_database WHERE datname = current_database()) AND pid <> pg_backend_pid()) holders""";
+
+    private static final String LOCK_TIMEOUT = "55P03";
 
     /** pg_tde does not encrypt temporary files, and parallel workers always write some. */
     private static final String IN_MEMORY = """
@@ -80,7 +105,7 @@ record ChangedCollations(PostgresConnection session, String database, Progress p
             return;
         }
         String collations = oidsOf(changed);
-        List<Index> all = rows(String.format(Locale.ROOT, INDEXES, collations)).stream()
+        List<Index> all = rows(String.format(Locale.ROOT, INDEXES, collations, OF_PARTS)).stream()
                 .map(row -> new Index(
                         Long.parseLong(text(row, 0)),
                         text(row, 1),
@@ -91,7 +116,7 @@ record ChangedCollations(PostgresConnection session, String database, Progress p
         progress.expect(all.stream().mapToLong(Index::bytes).sum());
         rows(String.format(Locale.ROOT, IN_MEMORY, memoryKiB()));
         List<Index> failing = failing(all);
-        failing.forEach(this::rebuild);
+        failing.forEach(index -> rebuild(index, notes));
         notes.accept("in database " + database + ", the version has changed of "
                 + shown(changed.stream().map(row -> text(row, 1))) + ": " + failing.size() + " of " + all.size()
                 + " indexes had to be rebuilt"
@@ -140,15 +165,31 @@ record ChangedCollations(PostgresConnection session, String database, Progress p
         }
     }
 
-    private void rebuild(Index index) {
+    private void reindex(Index index, Consumer<String> notes) {
         try {
             rows("REINDEX INDEX " + index.name());
         } catch (PostgresFailed failure) {
+            if (!failure.sqlState().equals(Optional.of(LOCK_TIMEOUT)) || !isClosed.getAsBoolean()) {
+                throw failure;
+            }
+            rows(String.format(Locale.ROOT, END_SESSIONS, index.oid()))
+                    .forEach(row -> notes.accept("the session with PID " + text(row, 0)
+                            + " was ended, because it held up the rebuild of " + ServerEncoding.shown(index.name())));
+            rows("REINDEX INDEX " + index.name());
+        }
+    }
+
+    private void rebuild(Index index, Consumer<String> notes) {
+        try {
+            reindex(index, notes);
+        } catch (PostgresFailed failure) {
             String remedy = switch (failure.sqlState().orElse("")) {
-                case "23505" -> "delete the duplicates";
+                case "23505" ->
+                    "delete the duplicates, which a query finds only with enable_indexscan and enable_bitmapscan off";
                 case "53400" ->
                     "raise maintenance_work_mem with ALTER SYSTEM and reload, because pg_tde would not encrypt the temporary files of this sort";
-                case "55P03" -> "end the transaction that locks its table, which may be a prepared one";
+                case LOCK_TIMEOUT ->
+                    "end the transaction that pg_locks shows for its table, which may be a prepared one";
                 default -> "remove the cause, or drop the index";
             };
             throw new PostgresFailed(

@@ -8,6 +8,7 @@ import io.tidemark.pipeline.postgres.wal.encoding.ServerEncoding;
 import io.tidemark.pipeline.repository.stage.SmallFile;
 import io.tidemark.pipeline.restore.plan.LostState;
 import io.tidemark.pipeline.restore.request.RestoreFailure;
+import io.tidemark.pipeline.restore.settings.Gate;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -144,7 +145,7 @@ public final class Corrections {
             nameRemaining(session, database);
         }
         if (kinds.contains(Kind.COLLATIONS)) {
-            new ChangedCollations(session, ServerEncoding.shown(database.name()), progress)
+            new ChangedCollations(session, ServerEncoding.shown(database.name()), progress, () -> Gate.isClosed(data))
                     .correct(note -> save(states.withNote(note)));
         }
     }

@@ -31,7 +31,7 @@ record RangePartitions(PostgresConnection session, String database) {
             (SELECT quote_ident(attname) FROM pg_attribute
              WHERE attrelid = pg_partition_root(relid) AND attnum > 0 AND NOT attisdropped AND attgenerated = '' AND attidentity <> 'a' ORDER BY attnum LIMIT 1)
         FROM pg_partitioned_table, pg_partition_tree(partrelid) JOIN pg_class c ON c.oid = relid
-        WHERE partstrat = 'r' AND partcollation::oid[] && '%s'::oid[] AND relkind = 'r' AND relpersistence <> 't' ORDER BY 2, 1""";
+        WHERE partstrat = 'r' AND (partcollation::oid[] && '%s'::oid[] OR partclass::oid[] && %s) AND relkind = 'r' AND relpersistence <> 't' ORDER BY 2, 1""";
 
     /** The planner trusts the bounds. Foreign keys and most triggers must not take a move for a DELETE. Clients may write between two counts. */
     private static final String WITHOUT_PRUNING =
@@ -46,9 +46,11 @@ record RangePartitions(PostgresConnection session, String database) {
      * @param collations the OIDs of the changed ones, as an array of SQL
      */
     List<String> correct(String collations) {
-        Map<String, List<Partition>> byRoot = rows(String.format(Locale.ROOT, PARTITIONS, collations)).stream()
-                .map(row -> new Partition(text(row, 0), text(row, 1), text(row, 2), Objects.toString(row.text(3))))
-                .collect(Collectors.groupingBy(Partition::root, TreeMap::new, Collectors.toList()));
+        Map<String, List<Partition>> byRoot =
+                rows(String.format(Locale.ROOT, PARTITIONS, collations, ChangedCollations.OF_PARTS)).stream()
+                        .map(row ->
+                                new Partition(text(row, 0), text(row, 1), text(row, 2), Objects.toString(row.text(3))))
+                        .collect(Collectors.groupingBy(Partition::root, TreeMap::new, Collectors.toList()));
         List<String> notes = new ArrayList<>();
         byRoot.forEach((root, partitions) -> {
             rows(WITHOUT_PRUNING);

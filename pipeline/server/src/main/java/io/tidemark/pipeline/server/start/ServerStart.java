@@ -171,7 +171,7 @@ public final class ServerStart implements ServerSteps {
     }
 
     @Override
-    public boolean isAskedFor() {
+    public boolean startsServer() {
         return stay != Stay.ONLY_TO_CORRECT;
     }
 
@@ -191,7 +191,7 @@ public final class ServerStart implements ServerSteps {
         } catch (UsageError cannotRun) {
             obstacle = cannotRun;
         }
-        if (!isAskedFor()) {
+        if (!startsServer()) {
             return;
         }
         ServerProcess.requireUnprivileged();
@@ -243,14 +243,14 @@ public final class ServerStart implements ServerSteps {
     }
 
     @Override
-    public List<String> blockClients(RestorePlan plan) {
+    public List<String> prepareFirstStart(RestorePlan plan) {
         Destination destination = plan.request().destination();
         Set<Kind> wanted = wanted(destination.lineage());
         // The catalogs of an instant recovery can be read only after the mount.
         NeededCorrections needed = destination.instant() == null ? neededBy(plan) : NeededCorrections.ofDoubt(wanted);
         Map<Kind, String> reasons = needed.all();
         List<String> notes = new ArrayList<>();
-        if (obstacle != null && needed.found().isEmpty() && !isAskedFor()) {
+        if (obstacle != null && needed.found().isEmpty() && !startsServer()) {
             // The server may well run on another host, or in another container.
             if (!reasons.isEmpty()) {
                 notes.add("not checked, because PostgreSQL cannot be run here: " + String.join("; ", reasons.values()));
@@ -258,7 +258,7 @@ public final class ServerStart implements ServerSteps {
             reasons = Map.of();
         }
         boolean promotes = destination.action() == Destination.Action.PROMOTE;
-        if (reasons.isEmpty() && !isAskedFor()) {
+        if (reasons.isEmpty() && !startsServer()) {
             return notes;
         }
         record = new StartRecord(
@@ -279,7 +279,7 @@ public final class ServerStart implements ServerSteps {
         String because = String.join("; ", reasons.values());
         if (promotes) {
             record.stored().closeGate(reasons.isEmpty() ? Gate.NO_LOGINS : Gate.NO_LOGINS_OR_WORKERS);
-            if (!isAskedFor() && obstacle == null) {
+            if (!startsServer() && obstacle == null) {
                 notes.add("the restore runs the recovery itself, and checks the server before any client comes: "
                         + because);
             }
@@ -321,7 +321,7 @@ public final class ServerStart implements ServerSteps {
     public Optional<Outcome> run(RestorePlan plan, Means means) {
         StartRecord closed = record;
         Destination destination = plan.request().destination();
-        if (closed == null || (destination.action() != Destination.Action.PROMOTE && !isAskedFor())) {
+        if (closed == null || (destination.action() != Destination.Action.PROMOTE && !startsServer())) {
             return Optional.empty();
         }
         if (destination.instant() != null && neededBy(plan).all().isEmpty()) {

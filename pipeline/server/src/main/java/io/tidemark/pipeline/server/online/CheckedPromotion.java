@@ -1,10 +1,9 @@
-package io.tidemark.pipeline.server.running;
+package io.tidemark.pipeline.server.online;
 
 import io.tidemark.pipeline.archive.Origin;
 import io.tidemark.pipeline.archive.promotion.Promotion;
 import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.event.Progress;
-import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.base.hint.Message;
 import io.tidemark.pipeline.repository.json.Json;
 import io.tidemark.pipeline.runtime.Site;
@@ -17,15 +16,15 @@ import java.util.function.Consumer;
  *
  * @param progress gets sentences for people
  */
-public record Failover(Site site, ClusterSettings cluster, Consumer<String> progress) {
+public record CheckedPromotion(Site site, ClusterSettings cluster, Consumer<String> progress) {
     /** @param notes what was corrected, and what is not checked */
     public record Result(
             @Json.Inline Promotion.Result promotion,
             @Message List<String> notes) {}
 
-    /** If the order only prepares, the daemon corrects the server after another program has promoted it. */
+    /** With {@code --prepare-only}, the daemon corrects the server after another program has promoted it. */
     public Result promote(Promotion.Order order) {
-        try (RunningCorrections corrections = corrections()) {
+        try (OnlineCorrections corrections = corrections()) {
             List<String> notes = new ArrayList<>();
             Promotion.Result promotion = new Promotion(site, cluster, order, progress)
                     .run(() -> notes.addAll(corrections.beforePromotion(!order.isForced())));
@@ -33,30 +32,26 @@ public record Failover(Site site, ClusterSettings cluster, Consumer<String> prog
                 return new Result(promotion, notes);
             }
             progress.accept("the standby is promoted, but " + String.join("; ", notes)
-                    + ". If this command is interrupted, run " + RunningRecord.FINISH);
+                    + ". If this command is interrupted, run " + PendingCorrections.FINISH);
             return new Result(promotion, corrections.finish(Progress.silent()));
         }
     }
 
     /** Corrects a server that is promoted already, and returns what the user should know. */
     public List<String> finish(Progress ofIndexes) {
-        try (RunningCorrections corrections = corrections()) {
+        try (OnlineCorrections corrections = corrections()) {
             return corrections.finish(ofIndexes);
         }
     }
 
     /** Lets writers into a promoted server without its corrections, and returns what the user should know. */
     public List<String> openUnchecked() {
-        try (RunningCorrections corrections = corrections()) {
-            if (!corrections.isClosed()) {
-                throw new UsageError("no promotion keeps this server closed", "leave --force out");
-            }
-            corrections.openUnchecked();
-            return List.of("queries may miss rows until you run " + RunningRecord.FINISH);
+        try (OnlineCorrections corrections = corrections()) {
+            return corrections.openUnchecked();
         }
     }
 
-    private RunningCorrections corrections() {
-        return new RunningCorrections(site, cluster, Origin.of(cluster).directory());
+    private OnlineCorrections corrections() {
+        return new OnlineCorrections(site, cluster, Origin.of(cluster).directory());
     }
 }

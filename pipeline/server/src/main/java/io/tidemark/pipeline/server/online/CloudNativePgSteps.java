@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.server.running;
+package io.tidemark.pipeline.server.online;
 
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.postgres.UnfinishedRestore;
@@ -17,15 +17,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Closes a server that CloudNativePG recovers. Its manager must log in and write, so the gate only stops subscriptions. Clients stay away because the pod is not ready
- * while the gate is there, and the daemon in the pod runs the {@link RunningCorrections}.
+ * Closes a server that CloudNativePG recovers. Its instance manager must log in and write, so the gate only stops subscriptions. Clients stay away because the pod is not ready
+ * while the gate is there, and the daemon in the pod runs the {@link OnlineCorrections}.
  *
  * @param programs of the server's own image
  * @param libraryPath the {@code dynamic_library_path} that the operator will write
  */
-public record OperatorStart(ServerPrograms programs, String libraryPath) implements ServerSteps {
+public record CloudNativePgSteps(ServerPrograms programs, String libraryPath) implements ServerSteps {
     @Override
-    public List<String> blockClients(RestorePlan plan) {
+    public List<String> prepareFirstStart(RestorePlan plan) {
         Collection<String> reasons = NeededCorrections.of(plan, Set.of(Corrections.Kind.COLLATIONS), directory(plan))
                 .all()
                 .values();
@@ -34,7 +34,7 @@ public record OperatorStart(ServerPrograms programs, String libraryPath) impleme
         }
         String why = String.join("; ", reasons);
         try {
-            RunningRecord.of(why).storeIn(plan.directory());
+            PendingCorrections.of(why).storeIn(plan.directory());
             Gate.withoutSubscriptions(plan.directory(), libraryPath).close(plan.directory());
         } catch (IOException e) {
             throw RestoreFailure.writing(UnfinishedRestore.DIRECTORY, e);

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * <p>Each has a mark: the same line with a prefix, such as {@code tidemark_until_promotion.max_connections = '200'}. PostgreSQL ignores it, and {@code ALTER SYSTEM}
  * keeps it, which it would not do with a comment. A line goes only while it equals its mark, so a value that the user sets in the meantime stays.
  */
-public enum Until {
+public enum TemporaryUntil {
     /** The end of recovery, at which the server runs {@link #AT_PROMOTION}. */
     PROMOTION,
     /** The opening of a {@link Gate}. */
@@ -23,7 +23,7 @@ public enum Until {
     /** The end of an instant recovery's filling. */
     FILLED,
     /** The time from which {@code pg_wal} has only the server's new timeline; see {@link SummarizerSetting}. */
-    NEW_WAL;
+    OLD_WAL_GONE;
 
     private static final String PREFIX = "tidemark_until_";
 

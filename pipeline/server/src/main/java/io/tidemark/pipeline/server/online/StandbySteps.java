@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.server.running;
+package io.tidemark.pipeline.server.online;
 
 import io.tidemark.pipeline.base.hint.ShownCommand;
 import io.tidemark.pipeline.restore.ServerSteps;
@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Set;
 
 /** A standby admits readers, and nothing can be corrected in it. So it only gets a note. */
-public final class StandbyStart implements ServerSteps {
+public final class StandbySteps implements ServerSteps {
     @Override
-    public List<String> blockClients(RestorePlan plan) {
+    public List<String> prepareFirstStart(RestorePlan plan) {
         return NeededCorrections.of(plan, Set.of(Corrections.Kind.COLLATIONS), null).found().values().stream()
                 .map(why -> why + ", so queries on this standby may miss rows. Promote it with "
                         + ShownCommand.of("promote") + ", which checks its indexes")

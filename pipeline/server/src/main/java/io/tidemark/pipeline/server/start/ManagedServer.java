@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** A server on this host that another program has started. The methods block. */
-public final class ForeignServer {
+public final class ManagedServer {
     private final Logins logins;
 
-    public ForeignServer(Path data, Access access) throws IOException {
+    public ManagedServer(Path data, Access access) throws IOException {
         if (!RunningServer.runsIn(data)) {
             throw new PostgresFailed("no server runs on " + data, "start it, and run this command again");
         }

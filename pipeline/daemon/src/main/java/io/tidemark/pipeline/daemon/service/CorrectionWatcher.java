@@ -8,7 +8,7 @@ import io.tidemark.pipeline.base.event.EventKind;
 import io.tidemark.pipeline.base.event.Severity;
 import io.tidemark.pipeline.postgres.UnfinishedRestore;
 import io.tidemark.pipeline.runtime.Site;
-import io.tidemark.pipeline.server.running.RunningCorrections;
+import io.tidemark.pipeline.server.online.OnlineCorrections;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,8 +19,8 @@ import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
 
-/** Corrects and opens the servers that Patroni or an operator has promoted; see {@link RunningCorrections}. */
-public final class ClosedServers {
+/** Corrects and opens the servers that Patroni or an operator has promoted; see {@link OnlineCorrections}. */
+public final class CorrectionWatcher {
     private static final Duration EVERY = Duration.ofSeconds(1);
     private static final Duration AFTER_A_FAILURE = Duration.ofSeconds(30);
     private static final EventKind OPENED = new EventKind(
@@ -28,7 +28,7 @@ public final class ClosedServers {
     private static final EventKind FAILED =
             new EventKind("TM-DMN-013", Severity.ERROR, "the server could not be corrected");
 
-    private ClosedServers() {}
+    private CorrectionWatcher() {}
 
     /** Looks regularly, until the result is disposed. */
     public static Disposable watch(Site site) {
@@ -39,7 +39,7 @@ public final class ClosedServers {
 
     private static Disposable watch(Site site, ClusterSettings cluster, Path data) {
         return Mono.delay(EVERY, site.files())
-                .filter(tick -> Files.exists(data.resolve(UnfinishedRestore.RUNNING_RECORD)))
+                .filter(tick -> Files.exists(data.resolve(UnfinishedRestore.ONLINE_RECORD)))
                 .flatMap(tick -> sequential(() -> finish(site, cluster, data)))
                 .doOnNext(opened -> opened.ifPresent(notes ->
                         site.events(cluster).report(Event.of(OPENED).with("notes", String.join("; ", notes)))))
@@ -53,7 +53,7 @@ public final class ClosedServers {
     }
 
     private static Optional<List<String>> finish(Site site, ClusterSettings cluster, Path data) {
-        try (RunningCorrections corrections = new RunningCorrections(site, cluster, data)) {
+        try (OnlineCorrections corrections = new OnlineCorrections(site, cluster, data)) {
             return corrections.finishIfDue();
         }
     }

@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.server.running;
+package io.tidemark.pipeline.server.online;
 
 import static java.util.Objects.requireNonNull;
 
@@ -10,6 +10,7 @@ import io.tidemark.pipeline.base.failure.PostgresFailed;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.base.failure.StoreFailed;
 import io.tidemark.pipeline.base.failure.SystemWords;
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.base.hint.ShownCommand;
 import io.tidemark.pipeline.base.host.lock.LockFile;
 import io.tidemark.pipeline.postgres.DatabaseState;
@@ -26,7 +27,7 @@ import io.tidemark.pipeline.server.corrections.DatabaseStates;
 import io.tidemark.pipeline.server.corrections.NoLogin;
 import io.tidemark.pipeline.server.corrections.StandbySurvey;
 import io.tidemark.pipeline.server.start.Access;
-import io.tidemark.pipeline.server.start.ForeignServer;
+import io.tidemark.pipeline.server.start.ManagedServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -43,21 +44,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Corrects the indexes and partitions of a server without a restart, which a pg_tde server might not survive while its key server is away. One process at a
- * time does that, until it closes this object. The methods block.
+ * Corrects the indexes and partitions of a server without a restart, which a pg_tde server might not survive while its key server is away. A lock file
+ * admits one process, and {@link #close} releases it. The methods block.
  */
-public final class RunningCorrections implements AutoCloseable {
+public final class OnlineCorrections implements AutoCloseable {
     /** Patroni promotes at once after {@code pre_promote}, or not at all. */
-    private static final Duration TO_BE_PROMOTED = Duration.ofMinutes(5);
-
-    private static final String LIBRARY_PATH = "current_setting('dynamic_library_path')";
+    private static final Duration PROMOTION_TIME_LIMIT = Duration.ofMinutes(5);
 
     private final Path data;
     private final Access access;
     private final Clock clock;
     private @Nullable LockFile lock;
 
-    public RunningCorrections(Site site, ClusterSettings cluster, Path data) {
+    public OnlineCorrections(Site site, ClusterSettings cluster, Path data) {
         this.data = data;
         this.access = Access.of(site, cluster);
         this.clock = site.clock();
@@ -67,7 +66,7 @@ public final class RunningCorrections implements AutoCloseable {
         T run() throws IOException;
     }
 
-    private <T> T writing(Steps<T> steps) {
+    private <T> T mappingIoErrors(Steps<T> steps) {
         try {
             return steps.run();
         } catch (IOException | UncheckedIOException e) {
@@ -100,43 +99,54 @@ public final class RunningCorrections implements AutoCloseable {
     /**
      * Looks at a standby just before its promotion. For proved damage, it keeps the server read-only and its subscriptions off until {@link #finish}. A doubt is only recorded.
      *
-     * @param mayClose whether proved damage may delay the first write
+     * @param mayBlockWrites whether proved damage may delay the first write
      * @return what the user should know
      */
-    List<String> beforePromotion(boolean mayClose) {
-        return writing(() -> {
-            ForeignServer server = new ForeignServer(data, access);
+    List<String> beforePromotion(boolean mayBlockWrites) {
+        return mappingIoErrors(() -> {
+            ManagedServer server = new ManagedServer(data, access);
             StandbySurvey survey = StandbySurvey.of(server.asAnyRole(), clock);
-            if (survey.damage() != null && mayClose) {
+            if (survey.damage() != null && mayBlockWrites) {
                 keepWritersOut(server, survey.damage());
                 return List.of(survey.damage() + ", so the server is read-only until that is corrected");
             }
-            if (RunningRecord.isIn(data)) {
+            // A standby may also have got the lines of a gate from its primary, after an ALTER SYSTEM there.
+            if (PendingCorrections.isIn(data) || Gate.hasLinesIn(data)) {
                 lock();
                 open(server);
             }
             String why = survey.damage() == null ? survey.doubt() : survey.damage();
+            String leftOut = survey.leftOut();
             if (why == null) {
-                return Stream.ofNullable(survey.refusal())
-                        .map(refusal -> "the versions of the collations were not compared in each database: " + refusal)
+                return Stream.ofNullable(leftOut)
+                        .map(words -> words + ". If this host may have other collations, let a superuser in and run "
+                                + PendingCorrections.FINISH)
                         .toList();
             }
             try {
-                RunningRecord.of(why).storeIn(data);
+                PendingCorrections.of(why).storeIn(data);
             } catch (IOException diskIsFull) {
                 // That must not delay the failover, and the note says the same.
             }
-            return List.of(why + ", so queries may miss rows until you run " + RunningRecord.FINISH
-                    + ". That checks the indexes while clients work; writes wait only for an index that is rebuilt");
+            return List.of(
+                    why + (leftOut == null ? "" : " (" + leftOut + ")") + ", so queries may miss rows until you run "
+                            + PendingCorrections.FINISH
+                            + ". That checks the indexes while clients work; queries on a table wait while one of its indexes is rebuilt");
         });
     }
 
-    private void keepWritersOut(ForeignServer server, String damage) throws IOException {
+    private void keepWritersOut(ManagedServer server, String damage) throws IOException {
         lock();
-        RunningRecord.of(damage).storeIn(data);
-        Gate.withoutSubscriptions(data, server.value(LIBRARY_PATH)).readOnly().close(data);
+        PendingCorrections.of(damage).storeIn(data);
+        // A gate against subscriptions stops the WAL receiver too, which matters if the promotion does not come.
+        boolean subscribes = server.value("EXISTS (SELECT FROM pg_subscription WHERE subenabled)")
+                .equals("t");
+        Gate gate = subscribes
+                ? Gate.withoutSubscriptions(data, server.value("current_setting('dynamic_library_path')"))
+                : Gate.NONE;
+        gate.readOnly().close(data);
         server.reload();
-        if (!server.value(LIBRARY_PATH).contains(UnfinishedRestore.DIRECTORY)) {
+        if (!server.value(Gate.IS_READ_ONLY).equals("t")) {
             open(server);
             throw new RefusedForSafety(
                     "the standby is not promoted: " + damage
@@ -147,34 +157,36 @@ public final class RunningCorrections implements AutoCloseable {
     }
 
     /** The record goes last, so that a run after a kill repeats the reload. */
-    private void open(ForeignServer server) throws IOException {
+    private void open(ManagedServer server) throws IOException {
         Gate.open(data);
-        if (RunningRecord.isIn(data)) {
-            server.reload();
-        }
+        server.reload();
         Gate.remove(data);
     }
 
     /** Returns whether the server waits for {@link #finish}. */
     boolean isClosed() {
-        return RunningRecord.isIn(data) && Gate.isClosed(data);
+        return PendingCorrections.isIn(data) && Gate.isClosed(data);
     }
 
     /** Checks and corrects a primary, with or without a record, and opens it. Returns what the user should know. */
     List<String> finish(Progress progress) {
-        return writing(() -> {
+        return mappingIoErrors(() -> {
             if (isStandby() || Files.exists(data.resolve("recovery.signal"))) {
                 throw new RefusedForSafety(
-                        "the server on " + data + " is still in recovery, where nothing can be corrected");
+                        "the server on " + data + " is still in recovery, where nothing can be corrected",
+                        isClosed()
+                                ? "if it stays a standby, " + PendingCorrections.FINISH.and("--force")
+                                        + " takes the preparation of its promotion back"
+                                : "run this command on the primary");
             }
             if (Files.exists(data.resolve(UnfinishedRestore.RECORD))) {
                 throw new RefusedForSafety(
                         "the restore in " + data + " has not finished",
                         "`tidemark check` names the command that finishes it");
             }
-            ForeignServer server = new ForeignServer(data, access);
+            ManagedServer server = new ManagedServer(data, access);
             lock();
-            RunningRecord done = correct(server, progress);
+            PendingCorrections done = correct(server, progress);
             Collection<DatabaseStates.Unchecked> unchecked =
                     done.databases().unchecked().values();
             if (unchecked.isEmpty()) {
@@ -188,13 +200,14 @@ public final class RunningCorrections implements AutoCloseable {
                             + LostState.named(unchecked.stream()
                                     .map(one -> one.name() + " (" + one.why() + ")")
                                     .toList()),
-                    "install the missing locale or library, and run " + RunningRecord.FINISH);
+                    "install the missing locale or library, and run " + PendingCorrections.FINISH);
         });
     }
 
-    private RunningRecord correct(ForeignServer server, Progress progress) throws IOException {
-        RunningRecord first = RunningRecord.in(data).orElseGet(() -> RunningRecord.of("their check has not finished"));
-        AtomicReference<RunningRecord> last = new AtomicReference<>(first);
+    private PendingCorrections correct(ManagedServer server, Progress progress) throws IOException {
+        PendingCorrections first =
+                PendingCorrections.in(data).orElseGet(() -> PendingCorrections.of("their check has not finished"));
+        AtomicReference<PendingCorrections> last = new AtomicReference<>(first);
         try {
             new Corrections(
                             data,
@@ -202,8 +215,8 @@ public final class RunningCorrections implements AutoCloseable {
                             server.asSuperuser(),
                             first.databases(),
                             next -> {
-                                RunningRecord record = new RunningRecord(first.why(), next);
-                                last.set(writing(() -> {
+                                PendingCorrections record = new PendingCorrections(first.why(), next);
+                                last.set(mappingIoErrors(() -> {
                                     record.storeIn(data);
                                     return record;
                                 }));
@@ -228,36 +241,47 @@ public final class RunningCorrections implements AutoCloseable {
                         + (isClosed()
                                 ? "Your own session can write after SET default_transaction_read_only = off. "
                                 : "")
-                        + "Then run " + RunningRecord.FINISH
+                        + "Then run " + PendingCorrections.FINISH
                         + (isClosed() ? ". With --force, it opens the server as it is" : ""),
                 why);
     }
 
-    /** Opens the server without its corrections. The record stays, so that {@code check} still asks for them. */
-    void openUnchecked() {
-        var unused = writing(() -> {
-            ForeignServer server = new ForeignServer(data, access);
-            lock();
+    /**
+     * Opens the server without its corrections, also while another process works on them. A primary keeps its record, so that {@code check} still asks for them.
+     *
+     * @return what the user should know
+     */
+    List<String> openUnchecked() {
+        return mappingIoErrors(() -> {
+            if (Files.exists(data.resolve(UnfinishedRestore.RECORD)) || !(isClosed() || Gate.hasLinesIn(data))) {
+                throw new UsageError("no promotion keeps this server closed", "leave --force out");
+            }
+            ManagedServer server = new ManagedServer(data, access);
+            if (isStandby()) {
+                lock();
+                open(server);
+                return List.of();
+            }
             Gate.open(data);
             server.reload();
-            return server;
+            return List.of("queries may miss rows until " + PendingCorrections.FINISH + " has run");
         });
     }
 
     /**
      * For the daemon. Finishes a closed server that another program has promoted, and forgets the record of a standby that was not promoted after all. An open server is
-     * left to its user, because a rebuilt index makes writers wait.
+     * left to its user, because a rebuild makes queries wait.
      *
      * @return what the user should know; empty if no server was opened
      */
     public Optional<List<String>> finishIfDue() {
-        if (!RunningRecord.isIn(data) || !RunningServer.runsIn(data)) {
+        if (!PendingCorrections.isIn(data) || !RunningServer.runsIn(data)) {
             return Optional.empty();
         }
-        return writing(() -> {
+        return mappingIoErrors(() -> {
             if (isStandby()) {
-                if (isGivenUp() && tryLock()) {
-                    open(new ForeignServer(data, access));
+                if (isPromotionAbandoned() && tryLock()) {
+                    open(new ManagedServer(data, access));
                 }
                 return Optional.empty();
             }
@@ -270,10 +294,10 @@ public final class RunningCorrections implements AutoCloseable {
         });
     }
 
-    private boolean isGivenUp() throws IOException {
-        Instant written = Files.getLastModifiedTime(data.resolve(UnfinishedRestore.RUNNING_RECORD))
+    private boolean isPromotionAbandoned() throws IOException {
+        Instant written = Files.getLastModifiedTime(data.resolve(UnfinishedRestore.ONLINE_RECORD))
                 .toInstant();
-        return written.plus(TO_BE_PROMOTED).isBefore(clock.instant())
+        return written.plus(PROMOTION_TIME_LIMIT).isBefore(clock.instant())
                 && Files.notExists(data.resolve("promote"))
                 && new PromotionFiles(data).waiting().isEmpty();
     }

@@ -14,21 +14,21 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-final class UntilTest {
+final class TemporaryUntilTest {
     private static final ServerSetting TEMPORARY = new ServerSetting("restore_command", "a 'b' \\ [.*] $f\n");
 
     @TempDir
     private Path data;
 
-    private static String file(Until until, String present) {
+    private static String file(TemporaryUntil until, String present) {
         return "work_mem = '8MB' # \u00fc\n" + present + "\n"
                 + until.mark(TEMPORARY).line() + "\n";
     }
 
     @ParameterizedTest
     @EnumSource
-    void line_goesAtItsOwnTime_andOnlyWhileItEqualsItsMark(Until until) {
-        for (Until now : Until.values()) {
+    void line_goesAtItsOwnTime_andOnlyWhileItEqualsItsMark(TemporaryUntil until) {
+        for (TemporaryUntil now : TemporaryUntil.values()) {
             String text = file(until, TEMPORARY.line());
             assertThat(now.without(text)).isEqualTo(now == until ? "work_mem = '8MB' # \u00fc\n" : text);
         }
@@ -37,19 +37,20 @@ final class UntilTest {
 
     @ParameterizedTest
     @EnumSource
-    void commandOfThePromotion_removesWhatJavaWould(Until until) throws Exception {
+    void commandOfThePromotion_removesWhatJavaWould(TemporaryUntil until) throws Exception {
         Path conf = data.resolve("postgresql.auto.conf");
         for (String present : List.of(TEMPORARY.line(), "restore_command = 'a'")) {
             String text = file(until, present);
             Files.writeString(conf, text + "recovery_end_command = 'x'\n", StandardCharsets.ISO_8859_1);
 
-            assertThat(new ProcessBuilder("sh", "-c", Until.AT_PROMOTION)
+            assertThat(new ProcessBuilder("sh", "-c", TemporaryUntil.AT_PROMOTION)
                             .directory(data.toFile())
                             .start()
                             .waitFor())
                     .isZero();
 
-            assertThat(Files.readString(conf, StandardCharsets.ISO_8859_1)).isEqualTo(Until.PROMOTION.without(text));
+            assertThat(Files.readString(conf, StandardCharsets.ISO_8859_1))
+                    .isEqualTo(TemporaryUntil.PROMOTION.without(text));
         }
     }
 

@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.server.running;
+package io.tidemark.pipeline.server.online;
 
 import com.google.gson.JsonObject;
 import io.tidemark.pipeline.base.file.WholeFile;
@@ -20,11 +20,11 @@ import java.util.Set;
  *
  * @param why the reason for the corrections
  */
-record RunningRecord(String why, DatabaseStates databases) {
+record PendingCorrections(String why, DatabaseStates databases) {
     static final ShownCommand FINISH = ShownCommand.of("promote", "--finish");
 
-    static RunningRecord of(String why) {
-        return new RunningRecord(why, DatabaseStates.atFirst(Set.of()));
+    static PendingCorrections of(String why) {
+        return new PendingCorrections(why, DatabaseStates.atFirst(Set.of()));
     }
 
     /** Makes this record durable. Blocks. */
@@ -32,24 +32,24 @@ record RunningRecord(String why, DatabaseStates databases) {
         JsonObject json = new JsonObject();
         json.addProperty("why", why);
         json.add("databases", databases.json());
-        Gate.write(data.resolve(UnfinishedRestore.RUNNING_RECORD), json + "\n");
+        Gate.write(data.resolve(UnfinishedRestore.ONLINE_RECORD), json + "\n");
         Gate.write(
                 data.resolve(UnfinishedRestore.ADVICE),
-                "the server's indexes and partitions are not checked yet, and " + why.replace('\n', ' ') + "\nrun "
-                        + FINISH + "\n");
+                "the server's indexes and partitions are not checked yet: " + why.replace('\n', ' ') + "\nrun " + FINISH
+                        + "\n");
     }
 
     static boolean isIn(Path data) {
-        return Files.exists(data.resolve(UnfinishedRestore.RUNNING_RECORD));
+        return Files.exists(data.resolve(UnfinishedRestore.ONLINE_RECORD));
     }
 
-    /** Returns empty if there is none, or only the empty file with which it begins. Blocks. */
-    static Optional<RunningRecord> in(Path data) throws IOException {
+    /** Returns empty if there is none, or if the file is empty or invalid. Blocks. */
+    static Optional<PendingCorrections> in(Path data) throws IOException {
         try {
             JsonFields json = JsonFields.parse(
-                    UnfinishedRestore.RUNNING_RECORD,
-                    ByteBuffer.wrap(WholeFile.SETTINGS.bytes(data.resolve(UnfinishedRestore.RUNNING_RECORD))));
-            return Optional.of(new RunningRecord(json.text("why"), DatabaseStates.of(json.object("databases"))));
+                    UnfinishedRestore.ONLINE_RECORD,
+                    ByteBuffer.wrap(WholeFile.SETTINGS.bytes(data.resolve(UnfinishedRestore.ONLINE_RECORD))));
+            return Optional.of(new PendingCorrections(json.text("why"), DatabaseStates.of(json.object("databases"))));
         } catch (NoSuchFileException | IllegalArgumentException none) {
             return Optional.empty();
         }
