@@ -160,7 +160,7 @@ public final class Repositories {
         RepositoryMarker marker =
                 RepositoryMarker.parse(ByteBuffer.wrap(Files.readAllBytes(root.resolve("tidemark.json"))));
         KeysetAccess access = new KeysetAccess(
-                List.of(identityOf(cluster)), RootExpectation.notConfigured(), NoMemory.ofGenerations(), warning -> {});
+                List.of(identityOf(cluster)), RootExpectation.anything(), NoMemory.ofGenerations(), warning -> {});
         try (RepositoryKeyring keys = known(RepositoryKeyring.open(access, store, marker))) {
             work.on(store, new SealedObjects(store, marker.cluster(), keys, Schedulers.parallel()));
         }
