@@ -1,5 +1,8 @@
 package io.tidemark.it.restore;
 
+import io.tidemark.it.child.ProcessSearch;
+
+import static org.assertj.core.api.Assertions.contentOf;
 import static io.tidemark.it.cluster.Cluster.execute;
 import static io.tidemark.it.cluster.Cluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -63,6 +66,13 @@ final class FirstClientTest {
         }
     }
 
+    /** Without {@code hot_standby}, pg_ctl does not wait for the end of crash recovery. */
+    private void startAfterCrash() {
+        copy.start();
+        Path file = copy.dataDirectory().resolve("postmaster.pid");
+        Cluster.await(copy, () -> contentOf(file.toFile()).contains("\nready"), "the end of crash recovery");
+    }
+
     private void archive() throws SQLException {
         try (Connection session = origin.connect()) {
             Cluster.archiveEverything(session);
@@ -77,7 +87,7 @@ final class FirstClientTest {
         assertThat(cluster.fails(7, "restore", started()))
                 .contains("stays closed", "words_pkey", "delete the duplicates", "--open-at-once");
         Cluster.kill(copy);
-        copy.start();
+        startAfterCrash();
         assertThatThrownBy(copy::connect).hasMessageContaining(CLOSED);
         Matcher way = Pattern.compile("psql -h (\\S+) -p ([0-9]+)").matcher(cluster.fails(7, "restore", started()));
 
@@ -277,11 +287,13 @@ final class FirstClientTest {
             if (copy.isRunning()) {
                 Cluster.kill(copy);
             }
+            // A server that has only just been started has no postmaster.pid yet.
+            var unused = new ProcessSearch(List.of("data_directory=" + data)).kill();
             // Until its last checkpoint, PostgreSQL itself cannot go on with a recovery whose signal file is gone.
             if (PgControl.read(data).latestTimeline().number() == 1) {
                 continue;
             }
-            copy.start();
+            startAfterCrash();
             assertThatThrownBy(() -> {
                         try (Connection session = copy.connect()) {
                             execute(session, "UPDATE orders SET total = 0");

@@ -87,19 +87,15 @@ final class RestoredStandbyTest {
             "--primary",
             cluster.connection(primary)
         };
-        Programs.Outcome early = cluster.product().run("restore", options);
-        assertThat(early.exit()).as(early.said()).isEqualTo(8);
-        assertThat(early.errors()).contains("cannot be kept in", "data.wal");
-
-        // The WAL that only the old primary has is kept there.
-        cluster.newDirectory("data.wal");
+        // The WAL that only the old primary has is kept beside the directory if that is allowed, and otherwise in it.
+        String kept = archived == Archived.WAL_TOO ? cluster.newDirectory("data.wal").toString() : "pg_wal/old-";
         try (Connection session = primary.connect()) {
             ledger.write(session, 5);
             if (archived == Archived.WAL_TOO) {
                 Cluster.archiveEverything(session);
             }
             assertThat(cluster.run("restore", options).said())
-                    .contains("data.wal", "recovery_target_timeline = 'latest'")
+                    .contains(kept, "recovery_target_timeline = 'latest'")
                     .doesNotContain("cannot be asked");
             old.start();
             ledger.write(session, 5);
