@@ -1,5 +1,7 @@
 package io.tidemark.pipeline;
 
+import java.util.List;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
@@ -53,6 +55,14 @@ final class EveryNightTest {
 
     @Test
     void withQuiet_aSuccessPrintsNothing_andRequestedOutputStillComes() throws Exception {
+        // A restore warns if it cannot read the catalogs of connections and collations.
+        try (Stream<Path> maps = Files.find(data, 3, (file, any) -> file.endsWith("pg_filenode.map"))) {
+            for (Path map : maps.toList()) {
+                for (String catalog : List.of("1262", "2328", "2608", "2610", "3350", "3456", "6100")) {
+                    Files.write(map.resolveSibling(catalog), new byte[0], StandardOpenOption.CREATE);
+                }
+            }
+        }
         for (String command : new String[] {
             "backup --from-directory " + data,
             "expire",

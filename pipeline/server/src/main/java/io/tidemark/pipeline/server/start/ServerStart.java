@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.server.start;
 
+import java.util.LinkedHashSet;
+
 import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.config.RepositorySettings;
 import io.tidemark.pipeline.base.event.HostTime;
@@ -253,7 +255,7 @@ public final class ServerStart implements ServerSteps {
         if (obstacle != null && needed.found().isEmpty() && !startsServer()) {
             // The server may well run on another host, or in another container.
             if (!reasons.isEmpty()) {
-                notes.add("not checked, because PostgreSQL cannot be run here: " + String.join("; ", reasons.values()));
+                notes.add("not checked, because PostgreSQL cannot be run here: " + String.join("; ", new LinkedHashSet<>(reasons.values())));
             }
             reasons = Map.of();
         }
@@ -276,7 +278,7 @@ public final class ServerStart implements ServerSteps {
                 Set.copyOf(reasons.keySet()),
                 null,
                 DatabaseStates.atFirst(plan.databases().leftOut().keySet()));
-        String because = String.join("; ", reasons.values());
+        String because = String.join("; ", new LinkedHashSet<>(reasons.values()));
         if (promotes) {
             record.stored().closeGate(reasons.isEmpty() ? Gate.NO_LOGINS : Gate.NO_LOGINS_OR_WORKERS);
             if (!startsServer() && obstacle == null) {
