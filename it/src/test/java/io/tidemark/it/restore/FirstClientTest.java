@@ -1,13 +1,12 @@
 package io.tidemark.it.restore;
 
-import io.tidemark.it.child.ProcessSearch;
-
-import static org.assertj.core.api.Assertions.contentOf;
 import static io.tidemark.it.cluster.Cluster.execute;
 import static io.tidemark.it.cluster.Cluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.contentOf;
 
+import io.tidemark.it.child.ProcessSearch;
 import io.tidemark.it.child.Signals;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Mounts;

@@ -1,5 +1,7 @@
 package io.tidemark.it.restore;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Effort;
 import io.tidemark.it.cluster.TestEnvironment;
@@ -10,8 +12,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import static org.assertj.core.api.Assertions.assertThat;
-
 
 /**
  * Prints how long the first write waits for the step before the first client, if no index has to be rebuilt. The step is left out with {@code --open-at-once}.

@@ -6,7 +6,6 @@ import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Ledger;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.pipeline.demo.scratch.PostgresServer;
-import io.tidemark.pipeline.demo.scratch.Programs;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -88,7 +87,8 @@ final class RestoredStandbyTest {
             cluster.connection(primary)
         };
         // The WAL that only the old primary has is kept beside the directory if that is allowed, and otherwise in it.
-        String kept = archived == Archived.WAL_TOO ? cluster.newDirectory("data.wal").toString() : "pg_wal/old-";
+        String kept =
+                archived == Archived.WAL_TOO ? cluster.newDirectory("data.wal").toString() : "pg_wal/old-";
         try (Connection session = primary.connect()) {
             ledger.write(session, 5);
             if (archived == Archived.WAL_TOO) {

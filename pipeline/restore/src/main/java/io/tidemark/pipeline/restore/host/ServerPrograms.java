@@ -1,8 +1,5 @@
 package io.tidemark.pipeline.restore.host;
 
-import static io.tidemark.pipeline.base.control.Await.awaitDone;
-import static io.tidemark.pipeline.base.control.Await.within;
-
 import io.tidemark.pipeline.base.failure.UsageError;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,12 +11,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Mono;
 
 /**
  * Finds PostgreSQL's programs on this host, and asks each for its version. Blocks.
@@ -136,13 +133,9 @@ public record ServerPrograms(
                     .start();
             try {
                 process.getOutputStream().close();
-                String said = within(
-                        PATIENCE,
-                        () -> {
-                            awaitDone(Mono.fromFuture(process.onExit()));
-                            return firstLine(process);
-                        },
-                        () -> "no answer");
+                // Process.onExit would leave a thread behind in a program that uses the Java API.
+                String said =
+                        process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS) ? firstLine(process) : "no answer";
                 Matcher version = VERSION.matcher(said);
                 seen.add(program + " says: " + said);
                 return version.find() && wanted.test(Integer.parseInt(version.group(1)));
@@ -151,6 +144,9 @@ public record ServerPrograms(
             }
         } catch (IOException e) {
             seen.add(program + " cannot be run");
+            return false;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
             return false;
         }
     }

@@ -1,7 +1,5 @@
 package io.tidemark.pipeline.server.start;
 
-import java.util.LinkedHashSet;
-
 import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.config.RepositorySettings;
 import io.tidemark.pipeline.base.event.HostTime;
@@ -41,6 +39,7 @@ import java.time.Clock;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -255,7 +254,8 @@ public final class ServerStart implements ServerSteps {
         if (obstacle != null && needed.found().isEmpty() && !startsServer()) {
             // The server may well run on another host, or in another container.
             if (!reasons.isEmpty()) {
-                notes.add("not checked, because PostgreSQL cannot be run here: " + String.join("; ", new LinkedHashSet<>(reasons.values())));
+                notes.add("not checked, because PostgreSQL cannot be run here: "
+                        + String.join("; ", new LinkedHashSet<>(reasons.values())));
             }
             reasons = Map.of();
         }
