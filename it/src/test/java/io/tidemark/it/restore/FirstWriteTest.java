@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Prints how long the first write waits for the step before the first client, if no index has to be rebuilt. The step is left out with {@code --open-at-once}.
+ * Prints how long the first write to a copy waits, with the check of collations and without it, if no index has to be rebuilt.
  * {@code -Dtidemark.databases=N} adds databases.
  */
 @ExtendWith(TestEnvironment.Provided.class)
