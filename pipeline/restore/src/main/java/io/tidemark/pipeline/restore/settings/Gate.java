@@ -2,12 +2,10 @@ package io.tidemark.pipeline.restore.settings;
 
 import static java.util.Objects.requireNonNull;
 
-import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.postgres.UnfinishedRestore;
 import io.tidemark.pipeline.repository.stage.DurableFile;
 import io.tidemark.pipeline.repository.stage.SmallFile;
 import io.tidemark.pipeline.restore.directory.DirectoryTree;
-import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.request.ServerSetting;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -135,8 +133,7 @@ public final class Gate {
 
     /** Returns whether {@code postgresql.auto.conf} has any line of a gate, even without the gate's own file. Blocks. */
     public static boolean hasLinesIn(Path dataDirectory) throws IOException {
-        Path file = RestoredPaths.AUTO_CONF.under(dataDirectory);
-        return Files.exists(file) && TemporaryUntil.OPEN.isIn(WholeFile.SETTINGS.text(file));
+        return TemporaryUntil.OPEN.isIn(dataDirectory);
     }
 
     public static boolean isClosed(Path dataDirectory) {

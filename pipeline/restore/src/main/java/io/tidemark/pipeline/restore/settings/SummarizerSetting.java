@@ -1,7 +1,6 @@
 package io.tidemark.pipeline.restore.settings;
 
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.postgres.PostmasterPid;
 import io.tidemark.pipeline.postgres.RunningServer;
 import io.tidemark.pipeline.postgres.ShortProgram;
@@ -86,8 +85,7 @@ public record SummarizerSetting(List<ServerSetting> settings, List<String> notes
 
     /** Ends the pause in a running server if that is safe, and returns whether it has. Blocks. */
     public static boolean resume(Path dataDirectory) throws IOException {
-        Path file = RestoredPaths.AUTO_CONF.under(dataDirectory);
-        boolean isPaused = Files.exists(file) && TemporaryUntil.OLD_WAL_GONE.isIn(WholeFile.SETTINGS.text(file));
+        boolean isPaused = TemporaryUntil.OLD_WAL_GONE.isIn(dataDirectory);
         Long server = isPaused ? RunningServer.on(dataDirectory).orElse(null) : null;
         if (server == null || !isSafe(dataDirectory)) {
             return false;

@@ -1,7 +1,10 @@
 package io.tidemark.pipeline.restore.settings;
 
+import io.tidemark.pipeline.base.file.WholeFile;
+import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.request.ServerSetting;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -54,6 +57,12 @@ public enum TemporaryUntil {
     /** Returns whether a text has marks of this kind. */
     boolean isIn(String autoConf) {
         return autoConf.lines().anyMatch(line -> line.startsWith(prefix()));
+    }
+
+    /** Does the same for a server's {@code postgresql.auto.conf}. Blocks. */
+    boolean isIn(Path dataDirectory) throws IOException {
+        Path file = RestoredPaths.AUTO_CONF.under(dataDirectory);
+        return Files.exists(file) && isIn(WholeFile.SETTINGS.text(file));
     }
 
     /** Returns a text without the lines of this kind, and without their marks. */

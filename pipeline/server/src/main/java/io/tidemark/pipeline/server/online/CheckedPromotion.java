@@ -17,7 +17,7 @@ import java.util.function.Consumer;
  * @param progress gets sentences for people
  */
 public record CheckedPromotion(Site site, ClusterSettings cluster, Consumer<String> progress) {
-    /** @param notes what was corrected, and what is not checked */
+    /** @param notes name the rebuilt indexes and the moved rows, or say why the user must still run {@code promote --finish} */
     public record Result(
             @Json.Inline Promotion.Result promotion,
             @Message List<String> notes) {}
